@@ -108,6 +108,10 @@ type ResourceType struct {
 	// Unsupported, when not empty, is why configs cannot use the type yet; its
 	// class still imports, so that the import line of an existing config works.
 	Unsupported string
+	// PlanOnly, when not empty, is why resources of this type compile and plan but cannot
+	// be applied; a run that would have to is refused before it takes a lock.
+	PlanOnly string
+	Timeouts Timeouts
 }
 
 // PolicyBinding is a policy that a type binds to itself: its name, "mandatory" or
@@ -194,10 +198,6 @@ type ProviderSchema struct {
 	// Components are classes written in the language; what they declare are resources of
 	// this provider or of others.
 	Components []Component
-
-	// PlanOnly, when not empty, is why resources of this provider compile and plan but
-	// cannot be applied; a run that would have to is refused before it takes a lock.
-	PlanOnly string
 }
 
 // Schemas finds resource types. It is immutable after construction.

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -27,7 +26,7 @@ func refused(format string, args ...any) *model.Error {
 	return model.Errorf(model.AtlantideError, model.ClassUser, format, args...)
 }
 
-// needsOperations finds a change of a provider that has only a schema.
+// needsOperations finds a change of a type that has only a schema.
 func (p *Plan) needsOperations() error {
 	if p.schemas == nil {
 		return nil
@@ -35,8 +34,7 @@ func (p *Plan) needsOperations() error {
 	for i := range p.Changes {
 		c := &p.Changes[i]
 		resourceType := model.TypeOf(c.NodeID)
-		provider, _, _ := strings.Cut(resourceType, ".")
-		schema := p.schemas.Provider(provider)
+		schema := p.schemas.Type(resourceType)
 		if !c.Actionable() || schema == nil || schema.PlanOnly == "" {
 			continue
 		}

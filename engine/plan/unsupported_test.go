@@ -9,11 +9,11 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// A provider that has only a schema keeps what it planned from being run, as long as
+// A type that has only a schema keeps what it planned from being run, as long as
 // there is something to run.
 func TestPlanOnly(t *testing.T) {
 	schemas := testSchemas(t)
-	schemas.Provider("aws").PlanOnly = "it comes later"
+	schemas.Type(model.TypeOf(netID)).PlanOnly = "it comes later"
 	for _, tc := range []struct {
 		why     string
 		edit    func(c *config)

@@ -75,9 +75,6 @@ func anchor(heading string) string {
 
 func (p *page) provider(s *model.ProviderSchema) error {
 	p.line("\n## %s\n\n`from %s import …`; version %s.", s.Name, s.Module, s.Version)
-	if s.PlanOnly != "" {
-		p.line("\nNote: %s.", s.PlanOnly)
-	}
 	for _, t := range s.Types {
 		p.resourceType(t)
 	}
@@ -94,6 +91,9 @@ func (p *page) resourceType(t *model.ResourceType) {
 	}
 	if t.Unsupported != "" {
 		p.line("\nConfigs cannot use it yet: %s.", t.Unsupported)
+	}
+	if t.PlanOnly != "" {
+		p.line("\nIt can be planned, but not applied yet.")
 	}
 	var inputs, outputs [][]string
 	for i := range t.Fields {

@@ -23,7 +23,9 @@ type Provider struct{ schema *model.ProviderSchema }
 // New is the provider.
 func New() *Provider {
 	s := schema.New()
-	s.PlanOnly = planOnly
+	for _, t := range s.Types {
+		t.PlanOnly = planOnly
+	}
 	return &Provider{schema: s}
 }
 
