@@ -1,17 +1,23 @@
 // Package apply owns the half of the engine that touches the world: it runs a plan's
 // phases against providers, records what happened and undoes what failed, and it holds
-// refresh and import, which share its parts. The map: run.go has the run and its end,
-// early.go, change.go, cleanup.go, remove.go and outputs.go one phase each, make.go and
-// makefirst.go what is done for one node, saga.go and undo.go the way back, write.go the
-// only way into the store.
+// refresh and import, which share its parts. The map:
+//
+//	run.go                                        the run, its parts and the order of its phases
+//	early.go, change.go, cleanup.go, remove.go,
+//	outputs.go                                    one phase each
+//	task.go, prepare.go, make.go, makefirst.go    the work on one node
+//	saga.go, undo.go                              the rollback
+//	control.go                                    stopping, draining, loss of the lock
+//	journal.go                                    the only way into the store
+//	call.go, requests.go                          the only way to change the world
+//	resolver.go, identity.go, addresses.go        values, and which object they name
+//	ledger.go, events.go                          what was done, and who hears of it
 //
 // It knows providers only by the interface below, stores and locks only by their
 // contracts. It must never know the language or Kubernetes.
 package apply
 
 import (
-	"time"
-
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
@@ -55,10 +61,6 @@ type Report struct {
 	Late []string `json:"late,omitempty"`
 }
 
-// EventLate is the phase of an event about a call that may have come after the loss of the
-// lock.
-const EventLate = "late_write"
-
 // NewReport is a report of nothing, with no list and no map that is nil.
 func NewReport() *Report {
 	return &Report{
@@ -66,17 +68,4 @@ func NewReport() *Report {
 		Downgraded: map[string]string{}, PutOff: map[string]string{}, RolledBack: []string{}, RollbackFailed: map[string]string{},
 		PoisonFailed: map[string]string{}, Orphaned: map[string]string{}, Outputs: map[string]any{},
 	}
-}
-
-// Event is one moment of a run (EX-39).
-type Event struct {
-	RunID string // the holder of the lock
-	At    time.Time
-	// Phase is run_start, run_finish, node_start, node_finish, node_fail, rollback_start,
-	// rollback_node, rollback_skipped, late_write, lease_acquire, lease_renew, lease_lost or
-	// lease_release (a failed one).
-	Phase  string
-	NodeID string
-	Action string
-	Detail map[string]any
 }

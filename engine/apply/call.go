@@ -5,12 +5,25 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
+
+// caller is the only way from a run to a provider. It passes the gate before each call, bounds
+// the call, and types what comes back.
+type caller struct {
+	*Run
+	plan      *plan.Plan
+	events    *emitter
+	control   *control
+	ledger    *ledger
+	resolver  *resolver
+	journal   *journal
+	addresses *addresses
+}
 
 // Whether the write right before a call, with nothing in between, has proved the right to
 // it.
@@ -35,25 +48,25 @@ func deleting(p Provider, ctx context.Context, r *model.Request) (model.Outputs,
 // mutate makes one changing call, with the guard right before it (EX-18), and in it: the
 // provider may wait as well. What comes back can be stored; outputs beside an error are
 // partial.
-func (x *execution) mutate(ctx context.Context, op string, row *state.Row, proved bool, request *model.Request, call changing) (model.Outputs, error) {
-	provider, err := provider(x.Provider, row)
+func (cl *caller) mutate(ctx context.Context, op string, row *state.Row, proved bool, request *model.Request, call changing) (model.Outputs, error) {
+	provider, err := provider(cl.Provider, row)
 	if err != nil {
 		return nil, failed(err, op, row)
 	}
-	if err := x.allowed(proved); err != nil {
+	if err := cl.allowed(proved); err != nil {
 		return nil, err
 	}
-	guard := x.guard(ctx)
+	guard := cl.guard(ctx)
 	request.Guard = guard
-	outputs, returned, err := within(ctx, x.DrainGrace, func(ctx context.Context) (model.Outputs, error) { return call(provider, ctx, request) })
+	outputs, returned, err := within(ctx, cl.DrainGrace, func(ctx context.Context) (model.Outputs, error) { return call(provider, ctx, request) })
 	if !returned {
-		x.note(func() { x.report.Abandoned = append(x.report.Abandoned, row.ID) })
+		cl.ledger.note(func() { cl.ledger.report.Abandoned = append(cl.ledger.report.Abandoned, row.ID) })
 	}
-	if lost := x.lostBy(guard, op, row); lost != nil {
+	if lost := cl.lostBy(guard, op, row); lost != nil {
 		return nil, lost
 	}
 	if err != nil {
-		err = x.cutShort(ctx, err, op, row)
+		err = cl.cutShort(ctx, err, op, row)
 	}
 	clean, bad := storableOutputs(outputs)
 	if bad != nil && err == nil {
@@ -66,86 +79,52 @@ func (x *execution) mutate(ctx context.Context, op string, row *state.Row, prove
 // allowed is the gate before a mutation: the fence, with all that the store looks at beside
 // it, unless a write-ahead has just proved it, and last the guard of the lock, for the store
 // may have taken its time (EX-18).
-func (x *execution) allowed(proved bool) error {
+func (cl *caller) allowed(proved bool) error {
 	if !proved {
-		if err := x.probe(); err != nil {
+		if err := cl.journal.probe(); err != nil {
 			return err
 		}
 	}
-	if err := x.Lease.Check(); err != nil {
-		return x.lose(x.leaseLost())
-	}
-	return nil
+	return cl.control.check()
 }
 
 // guard is what a call asks before each of its effects. It ends with the call's context as
 // well: what was cut short or given up on does nothing more.
-func (x *execution) guard(ctx context.Context) *model.Guard {
+func (cl *caller) guard(ctx context.Context) *model.Guard {
 	return model.NewGuard(func() error {
 		if err := context.Cause(ctx); err != nil {
 			return err
 		}
-		if err := x.Lease.Check(); err != nil {
-			return x.lose(x.leaseLost())
-		}
-		return nil
+		return cl.control.check()
 	})
 }
 
 // lostBy is the loss of the lock, if the run lost it by the end of a call, whatever came of
 // that. A call that may have changed something since is named: nobody else learns of it, for
 // who holds the lock now may have looked before (EX-18).
-func (x *execution) lostBy(guard *model.Guard, op string, row *state.Row) error {
-	if x.Lease.Check() == nil && !x.isLost() {
+func (cl *caller) lostBy(guard *model.Guard, op string, row *state.Row) error {
+	if cl.Lease.Check() == nil && cl.control.loss() == nil {
 		return nil
 	}
-	lost := x.lose(x.leaseLost())
+	lost := cl.control.lose(cl.control.leaseLost())
 	if guard.MayBeLate() {
-		x.note(func() { x.report.Late = append(x.report.Late, row.ID) })
-		x.emit(Event{Phase: EventLate, NodeID: row.ID, Action: op, Detail: map[string]any{"reason": lost.Error()}})
+		cl.ledger.note(func() { cl.ledger.report.Late = append(cl.ledger.report.Late, row.ID) })
+		cl.events.emit(Event{Phase: EventLate, NodeID: row.ID, Action: op, Detail: map[string]any{"reason": lost.Error()}})
 	}
 	return lost
 }
 
-// tellLate is a failure that names what may have been written after the lock was lost.
-func (x *execution) tellLate(failure error) error {
-	if failure == nil || len(x.report.Late) == 0 {
-		return failure
-	}
-	slices.Sort(x.report.Late)
-	e := hinted(failure, model.Listed(x.report.Late, ", ")+" may have been written late, over what another run made; refresh and plan again")
-	e.Nodes = slices.Clone(x.report.Late)
-	return e
-}
-
-// probe asks the store whether a write would commit.
-func (x *execution) probe() error {
-	if err := x.Lease.Check(); err != nil {
-		return x.lose(x.leaseLost())
-	}
-	ctx, cancel := context.WithTimeout(x.writes, x.NodeTimeout)
-	defer cancel()
-	err := x.persist(ctx, func() error { return x.Store.CheckFence(ctx, x.Partition, x.Lease.Fence()) })
-	switch {
-	case model.IsKind(err, model.FencedWriteError):
-		return x.lose(err)
-	case err != nil && x.writes.Err() != nil:
-		return context.Cause(x.writes)
-	}
-	return stateError(err)
-}
-
 // cutShort says why a call failed: by itself, by its time, or because the run ended.
-func (x *execution) cutShort(ctx context.Context, err error, op string, row *state.Row) error {
+func (cl *caller) cutShort(ctx context.Context, err error, op string, row *state.Row) error {
 	switch cause := context.Cause(ctx); {
 	case cause == nil:
 		return failed(err, op, row)
 	case errors.Is(cause, errNodeTimeout):
 		return failed(model.Errorf(model.ProviderError, model.ClassTransient,
-			"%s %s of '%s' failed: it did not finish within %s, the time of one node: %w", row.Provider, op, row.Type, x.NodeTimeout, err), op, row)
+			"%s %s of '%s' failed: it did not finish within %s, the time of one node: %w", row.Provider, op, row.Type, cl.NodeTimeout, err), op, row)
 	case errors.Is(cause, errDrained):
 		return failed(model.Errorf(model.InterruptedRunError, model.ClassUnknown,
-			"%s %s of '%s' was cut short %s after the run stopped; its outcome is not known: %w", row.Provider, op, row.Type, x.DrainGrace, err), op, row)
+			"%s %s of '%s' was cut short %s after the run stopped; its outcome is not known: %w", row.Provider, op, row.Type, cl.DrainGrace, err), op, row)
 	default:
 		return cause // the lock is lost
 	}

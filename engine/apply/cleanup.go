@@ -10,15 +10,15 @@ import (
 // cleanupPhase destroys the old halves of create-first replaces, and before each of them
 // what is deleted and was made from it (phase 1b).
 func (x *execution) cleanupPhase(ctx context.Context) error {
-	if len(x.old) == 0 {
+	if len(x.ledger.old) == 0 {
 		return nil
 	}
 	if err := x.pass(ctx, PhaseCleanup); err != nil {
-		return x.orphaned(err)
+		return x.ledger.orphaned(err)
 	}
 	g, err := recordedGraph(x.plan.Snapshot)
 	if err != nil {
-		return x.orphaned(err)
+		return x.ledger.orphaned(err)
 	}
 	due := x.cleanups()
 	seeds := make([]string, 0, len(due))
@@ -26,18 +26,18 @@ func (x *execution) cleanupPhase(ctx context.Context) error {
 		seeds = append(seeds, id)
 	}
 	for _, id := range g.Closure(seeds, true) {
-		if c := x.changes[id]; due[id] == nil && c != nil && x.deletes(c) {
+		if c := x.changes[id]; due[id] == nil && c != nil && x.ledger.deletes(c) {
 			due[id] = c
 		}
 	}
-	return x.orphaned(x.destroyAll(g, due))
+	return x.ledger.orphaned(x.destroyAll(g, due))
 }
 
 // cleanups are the old halves as changes, by their node in the recorded graph: that of a
 // replace which began in this run is the node itself.
 func (x *execution) cleanups() map[string]*plan.Change {
-	due := make(map[string]*plan.Change, len(x.old))
-	for id, entry := range x.old {
+	due := make(map[string]*plan.Change, len(x.ledger.old))
+	for id, entry := range x.ledger.old {
 		due[recordedAs(x.changes[id])] = &plan.Change{NodeID: id + plan.PendingSuffix, Action: plan.Delete, PendingDestroy: entry}
 	}
 	return due
@@ -45,46 +45,31 @@ func (x *execution) cleanups() map[string]*plan.Change {
 
 // destroyAll destroys what is due, dependents first.
 func (x *execution) destroyAll(g *graph.Graph, due map[string]*plan.Change) error {
-	return x.walk(g, true, func(id string) error {
+	return x.walk(g, true, func(t *task, id string) error {
 		switch c := due[id]; {
 		case c == nil:
 			return nil
-		case c.PendingDestroy != nil && x.old[c.PendingDestroy.NodeID] != nil:
-			return x.node(c, x.cleanup)
+		case c.PendingDestroy != nil && x.ledger.old[c.PendingDestroy.NodeID] != nil:
+			return t.node(c, t.cleanup)
 		default:
-			return x.node(c, x.delete)
+			return t.node(c, t.delete)
 		}
 	})
 }
 
 // cleanup destroys the old half of a replace of this run.
-func (x *execution) cleanup(ctx context.Context, c *plan.Change) error {
+func (t *task) cleanup(ctx context.Context, c *plan.Change) error {
 	id := c.PendingDestroy.NodeID
-	err := x.destroyOld(ctx, c.PendingDestroy, notWrittenAhead)
-	x.note(func() {
+	err := t.caller.destroyOld(ctx, c.PendingDestroy, notWrittenAhead)
+	t.ledger.note(func() {
 		if err == nil {
-			x.cleaned[id] = true
+			t.ledger.cleaned[id] = true
 		} else {
-			x.report.orphan(id, "its old half was not destroyed: "+err.Error())
-			x.told[id] = true
+			t.ledger.report.orphan(id, "its old half was not destroyed: "+err.Error())
+			t.ledger.told[id] = true
 		}
 	})
 	return err
-}
-
-// orphaned names the old halves that are left when a run ends early (EX-35, X-37).
-func (x *execution) orphaned(failure error) error {
-	if failure == nil {
-		return nil
-	}
-	x.note(func() {
-		for id := range x.old {
-			if !x.cleaned[id] && !x.told[id] {
-				x.report.orphan(id, "its old half is left; it is recorded, and the next plan deletes it")
-			}
-		}
-	})
-	return failure
 }
 
 // orphan names a node of which something is left, beside what was said of it before.

@@ -25,14 +25,14 @@ func (x *execution) earlyPhase(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return x.walk(g, true, func(id string) error {
+	return x.walk(g, true, func(t *task, id string) error {
 		switch c := due[id]; {
 		case c == nil:
 			return nil
 		case c.Action == plan.Delete:
-			return x.node(c, x.delete)
+			return t.node(c, t.delete)
 		default:
-			return x.timed(c, x.deleteHalf) // its start is reported with the create
+			return t.timed(c, t.deleteHalf) // its start is reported with the create
 		}
 	})
 }
@@ -48,37 +48,37 @@ func recordedAs(c *plan.Change) string {
 // deleteHalf destroys the old half of a replace and leaves the row of the new one,
 // written ahead (EX-42). Its references are not known yet, so their digests follow with
 // the create.
-func (x *execution) deleteHalf(ctx context.Context, c *plan.Change) error {
-	old, row := oldHalf(c), rowOf(c, x.NewID)
-	if err := x.deletable(old); err != nil {
+func (t *task) deleteHalf(ctx context.Context, c *plan.Change) error {
+	old, row := oldHalf(c), rowOf(c, t.NewID)
+	if err := t.caller.deletable(old); err != nil {
 		return err
 	}
-	row.UpdatedAt = x.Now()
-	entry := x.plan.Snapshot.Pending[c.NodeID]
+	row.UpdatedAt = t.Now()
+	entry := t.plan.Snapshot.Pending[c.NodeID]
 	if c.PendingDestroy == nil {
-		if err := x.settle(ctx, c.NodeID, entry); err != nil {
+		if err := t.settle(ctx, c.NodeID, entry); err != nil {
 			return err
 		}
-		row.Status, row.Attempt = state.StatusCreating, x.NewID()
+		row.Status, row.Attempt = state.StatusCreating, t.NewID()
 		entry = &state.PendingDestroy{NodeID: row.ID, Row: old, Mode: state.DestroyBeforeCreate}
-		if err := x.ahead(state.Batch{PutRows: []*state.Row{row}, PutPending: []*state.PendingDestroy{entry}}); err != nil {
+		if err := t.journal.ahead(state.Batch{PutRows: []*state.Row{row}, PutPending: []*state.PendingDestroy{entry}}); err != nil {
 			return err
 		}
-	} else if primary := x.plan.Snapshot.Rows[c.NodeID]; primary != nil {
+	} else if primary := t.plan.Snapshot.Rows[c.NodeID]; primary != nil {
 		// What the interrupted run may have made goes on standing for itself.
 		row = primary
-		if err := x.ahead(state.Batch{PutRows: []*state.Row{row}}); err != nil {
+		if err := t.journal.ahead(state.Batch{PutRows: []*state.Row{row}}); err != nil {
 			return err
 		}
-	} else if err := x.writeAhead(row, nil); err != nil {
+	} else if err := t.journal.writeAhead(row, nil); err != nil {
 		return err
 	}
-	if err := x.destroyOld(ctx, entry, writtenAhead); err != nil {
+	if err := t.caller.destroyOld(ctx, entry, writtenAhead); err != nil {
 		return err
 	}
-	x.note(func() {
-		x.early[c.NodeID] = row
-		x.undos = append(x.undos, undo{id: c.NodeID, kind: undoDestroyed, prior: old})
+	t.ledger.note(func() {
+		t.ledger.early[c.NodeID] = row
+		t.ledger.undos = append(t.ledger.undos, undo{id: c.NodeID, kind: undoDestroyed, prior: old})
 	})
 	return nil
 }

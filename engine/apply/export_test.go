@@ -10,14 +10,14 @@ import (
 // Scrub alone, where deaf is false.
 func (r *Run) ApplyUnscrubbed(ctx context.Context, p *plan.Plan, deaf bool) (*Report, error) {
 	x := r.begin(ctx, p)
-	defer x.end()
+	defer x.control.end()
 	x.Secrets.Scrub, x.Secrets.Holds = nil, nil
 	if deaf {
 		x.Secrets.told = nil
 	}
 	err := x.Secrets.scrubbed(x.phases(ctx))
 	x.scrubReport()
-	return x.report, err
+	return x.ledger.report, err
 }
 
 // Scrubbed is a text from which a run that was told the values takes them.

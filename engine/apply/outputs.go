@@ -42,7 +42,7 @@ func (x *execution) outputPhase(ctx context.Context) error {
 	if err := x.pass(ctx, PhaseOutputs); err != nil {
 		return err
 	}
-	return x.commit(batch)
+	return x.journal.commit(batch)
 }
 
 // idleTimeout bounds what an output of a run with nothing to do waits for its secret.
@@ -52,14 +52,14 @@ const idleTimeout = time.Minute
 // as they are, as far as MaxOutputs goes.
 func Idle(ctx context.Context, p *plan.Plan, schemas *model.Schemas, secrets Secrets) *Report {
 	x := newExecution(&Run{Schemas: schemas, Secrets: secrets, NodeTimeout: idleTimeout}, p)
-	x.writes = ctx
+	x.control.writes = ctx
 	if p.Compilation == nil {
-		return x.report
+		return x.ledger.report
 	}
-	x.report.Noop = append(x.report.Noop, p.Graph.IDs()...)
+	x.ledger.report.Noop = append(x.ledger.report.Noop, p.Graph.IDs()...)
 	room := MaxOutputs
 	for _, declared := range p.Compilation.Outputs {
-		value, size, err := x.values().Sized(declared.Value)
+		value, size, err := x.resolver.values().Sized(declared.Value)
 		if err != nil {
 			continue
 		}
@@ -68,14 +68,14 @@ func Idle(ctx context.Context, p *plan.Plan, schemas *model.Schemas, secrets Sec
 		}
 		x.tell(declared, value)
 	}
-	return x.report
+	return x.ledger.report
 }
 
 // tell reports the value of an output.
 func (x *execution) tell(declared ir.Output, value any) (sensitive bool) {
-	x.report.Outputs[declared.Key] = value
-	if sensitive = x.sealer().sensitive(declared.Value) || x.Secrets.tells(value); sensitive {
-		x.report.SensitiveOutputs = append(x.report.SensitiveOutputs, declared.Key)
+	x.ledger.report.Outputs[declared.Key] = value
+	if sensitive = x.journal.sealer().sensitive(declared.Value) || x.Secrets.tells(value); sensitive {
+		x.ledger.report.SensitiveOutputs = append(x.ledger.report.SensitiveOutputs, declared.Key)
 	}
 	return sensitive
 }
@@ -83,7 +83,7 @@ func (x *execution) tell(declared ir.Output, value any) (sensitive bool) {
 // output resolves one output, which may have room bytes, and puts what is to be committed of
 // it into set.
 func (x *execution) output(declared ir.Output, room int, set map[string]state.Output) (size int, err error) {
-	value, size, err := x.values().Sized(declared.Value)
+	value, size, err := x.resolver.values().Sized(declared.Value)
 	if err != nil {
 		return 0, x.unresolved(declared, err)
 	}
@@ -101,7 +101,7 @@ func (x *execution) output(declared ir.Output, room int, set map[string]state.Ou
 	}
 	out := state.Output{Value: value, Sensitive: x.tell(declared, value), SourceNodes: sourceNodes(declared.Value)}
 	committed, ok := x.plan.Snapshot.Outputs[declared.Key]
-	now, known := x.committed(declared.Key)
+	now, known := x.resolver.committed(declared.Key)
 	if !ok || !known || !ir.Equal(now, value) || committed.Sensitive != out.Sensitive || !slices.Equal(committed.SourceNodes, out.SourceNodes) {
 		if out.Sensitive && x.Secrets.Recorder != nil {
 			x.Secrets.told.tell(value)
@@ -117,7 +117,7 @@ func (x *execution) output(declared ir.Output, room int, set map[string]state.Ou
 // unresolved is the error of an output that cannot be made; nil when something that it is
 // made from does not exist yet, as after a run that left its node out (EX-19).
 func (x *execution) unresolved(declared ir.Output, err error) error {
-	values := x.values()
+	values := x.resolver.values()
 	waits := false
 	model.Walk(declared.Value, func(v model.Value) bool {
 		if ref, ok := model.AsReference(v); ok {

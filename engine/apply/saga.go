@@ -12,131 +12,130 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
+// saga undoes a run that failed, one step at a time, after every node has returned.
+type saga struct {
+	*parts
+	restored map[string]map[string]any // outputs of what undos created again
+	remade   map[string]bool           // of these, whether they have other outputs than were recorded
+}
+
+func newSaga(p *parts) *saga {
+	return &saga{parts: p, restored: map[string]map[string]any{}, remade: map[string]bool{}}
+}
+
 // rollback undoes what phases 0 and 1 did, the latest first, and returns the failure with
 // what went wrong on the way back (EX-23, EX-24, EX-31). It does not run when the lock is
 // lost, nor when the run is handed over. The end of the run's context does not end it.
-func (x *execution) rollback(ctx context.Context, failure error) error {
-	if x.plan.OnFailure != plan.OnFailureRollback {
+func (s *saga) rollback(ctx context.Context, failure error) error {
+	if s.plan.OnFailure != plan.OnFailureRollback {
 		return failure
 	}
-	if reason := x.unfit(ctx, failure); reason != "" {
-		x.report.RollbackSkipped = &reason
-		x.emit(Event{Phase: "rollback_skipped", Detail: map[string]any{"reason": reason}})
-		return x.outranked(failure)
+	if reason := s.unfit(ctx, failure); reason != "" {
+		s.ledger.report.RollbackSkipped = &reason
+		s.events.emit(Event{Phase: "rollback_skipped", Detail: map[string]any{"reason": reason}})
+		return s.outranked(failure)
 	}
-	undos := slices.Clone(x.undos)
+	undos := slices.Clone(s.ledger.undos)
 	slices.Reverse(undos)
 	if len(undos) > 0 {
 		ids := make([]string, len(undos))
 		for i, u := range undos {
 			ids[i] = u.id
 		}
-		x.emit(Event{Phase: "rollback_start", Detail: map[string]any{"nodes": ids}})
+		s.events.emit(Event{Phase: "rollback_start", Detail: map[string]any{"nodes": ids}})
 	}
 	var failures []*model.Error
 	for i, u := range undos {
-		if reason := x.stuck(); reason != "" {
-			x.notAttempted(undos[i:], reason)
+		if reason := s.stuck(); reason != "" {
+			s.notAttempted(undos[i:], reason)
 			break
 		}
-		if err := x.undone(u); err != nil {
+		if err := s.undone(u); err != nil {
 			failures = append(failures, err)
 		}
 	}
-	return x.rolledBack(failure, failures)
+	return s.rolledBack(failure, failures)
 }
 
 // errNotRetained is in the chain of the error of a run that cannot keep what its nodes gave.
 var errNotRetained = errors.New("there is no memory for what they take")
 
 // unfit is why a rollback must not begin; "" if it may.
-func (x *execution) unfit(ctx context.Context, failure error) string {
+func (s *saga) unfit(ctx context.Context, failure error) string {
 	if errors.Is(context.Cause(ctx), ErrHandOver) {
 		return "the run was handed over to another process, which goes on from what is recorded"
 	}
 	if errors.Is(failure, errNotRetained) {
 		return "there was no memory for what the resources gave: nothing failed, so that nothing was undone; plan again to do the rest"
 	}
-	if err := x.Lease.Check(); err != nil {
-		_ = x.lose(x.leaseLost())
-	}
-	if x.isLost() {
+	if s.control.check() != nil || s.control.loss() != nil {
 		return "the lock was lost: nothing was undone, and what the run made stays; refresh and plan again"
 	}
 	if errors.Is(failure, state.ErrUnavailable) {
 		return "the state store is unavailable: what an undo did could not be recorded; plan again once it is back"
 	}
-	if x.stuck() != "" {
+	if s.stuck() != "" {
 		return "the state cannot be written: what an undo did could not be recorded; plan again once it can be"
 	}
 	return ""
 }
 
 // outranked puts the loss of the lock before what failed beside it.
-func (x *execution) outranked(failure error) error {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	if x.lost == nil || model.IsKind(failure, model.LeaseLostError) || model.IsKind(failure, model.FencedWriteError) {
+func (s *saga) outranked(failure error) error {
+	lost := s.control.loss()
+	if lost == nil || model.IsKind(failure, model.LeaseLostError) || model.IsKind(failure, model.FencedWriteError) {
 		return failure
 	}
-	return grouped(asError(x.lost), []*model.Error{asError(failure)})
-}
-
-func (x *execution) isLost() bool {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return x.lost != nil
+	return grouped(asError(lost), []*model.Error{asError(failure)})
 }
 
 // stuck is why a rollback that has begun must not go on; "" if it may.
-func (x *execution) stuck() string {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+func (s *saga) stuck() string {
 	switch {
-	case x.lost != nil:
+	case s.control.loss() != nil:
 		return "the lock was lost during the rollback"
-	case x.unwritten:
+	case s.journal.unwritable.Load():
 		return "the state could not be written during the rollback"
 	}
 	return ""
 }
 
-func (x *execution) notAttempted(undos []undo, reason string) {
+func (s *saga) notAttempted(undos []undo, reason string) {
 	for _, u := range undos {
-		x.note(func() { x.report.RollbackFailed[u.id] = "not attempted: " + reason })
+		s.ledger.note(func() { s.ledger.report.RollbackFailed[u.id] = "not attempted: " + reason })
 	}
 }
 
 // undone undoes one thing and reports it. The undo is shielded: its calls end with the
 // node's time or the lock alone (EX-30).
-func (x *execution) undone(u undo) *model.Error {
-	x.note(func() {
-		if !slices.Contains(x.report.RolledBack, u.id) {
-			x.report.RolledBack = append(x.report.RolledBack, u.id)
+func (s *saga) undone(u undo) *model.Error {
+	s.ledger.note(func() {
+		if !slices.Contains(s.ledger.report.RolledBack, u.id) {
+			s.ledger.report.RolledBack = append(s.ledger.report.RolledBack, u.id)
 		}
 	})
-	ctx, cancel := context.WithTimeoutCause(x.writes, x.NodeTimeout, errNodeTimeout)
+	ctx, cancel := context.WithTimeoutCause(s.control.writes, s.NodeTimeout, errNodeTimeout)
 	defer cancel()
-	err := x.undo(ctx, u)
+	err := s.undo(ctx, u)
 	detail := map[string]any{"undone": err == nil}
 	if err != nil {
 		detail["error"] = err.Error()
 	}
-	if x.remade[u.id] {
+	if s.remade[u.id] {
 		detail["remade"] = true // with other outputs than before
 	}
-	x.emit(Event{Phase: "rollback_node", NodeID: u.id, Detail: detail})
+	s.events.emit(Event{Phase: "rollback_node", NodeID: u.id, Detail: detail})
 	if err == nil {
 		return nil
 	}
-	x.note(func() { x.report.RollbackFailed[u.id] = err.Error() })
+	s.ledger.note(func() { s.ledger.report.RollbackFailed[u.id] = err.Error() })
 	e := model.Errorf(model.RollbackError, model.ClassOf(err), "%s was not rolled back: %w", u.id, err)
 	e.NodeID, e.Op = u.id, "rollback"
 	return e
 }
 
 // rolledBack is the failure of a run with those of its rollback; never another one.
-func (x *execution) rolledBack(failure error, failures []*model.Error) error {
+func (s *saga) rolledBack(failure error, failures []*model.Error) error {
 	e := *asError(failure)
 	if e.Kind == model.InterruptedRunError && e.NodeID == "" {
 		e.Message = "the run was interrupted and what it had done was rolled back; plan again to see what is left"
@@ -145,8 +144,8 @@ func (x *execution) rolledBack(failure error, failures []*model.Error) error {
 		e.Message = "the run was interrupted, and not all that it had done could be rolled back; refresh and plan again"
 	}
 	e.AlsoFailed = slices.Concat(e.AlsoFailed, failures)
-	maps.DeleteFunc(x.remade, func(_ string, other bool) bool { return !other })
-	if remade := slices.Sorted(maps.Keys(x.remade)); len(remade) > 0 {
+	maps.DeleteFunc(s.remade, func(_ string, other bool) bool { return !other })
+	if remade := slices.Sorted(maps.Keys(s.remade)); len(remade) > 0 {
 		return hinted(&e, "the rollback made "+model.Listed(remade, ", ")+" anew, with other outputs than before; the next apply records what is made from them")
 	}
 	return &e
@@ -155,37 +154,37 @@ func (x *execution) rolledBack(failure error, failures []*model.Error) error {
 // poison marks the present row of a node before its undo, so that a rollback which dies
 // half-way is visible to the next plan (EX-25). What a create made is marked as being
 // made: its undo may take it away. It reports whether the write proved the fence.
-func (x *execution) poison(u undo) (proved bool, err error) {
-	row := x.row(u.id)
+func (s *saga) poison(u undo) (proved bool, err error) {
+	row := s.journal.row(u.id)
 	if row == nil {
 		return notWrittenAhead, nil
 	}
 	marked := *row
-	marked.UpdatedAt = x.Now()
+	marked.UpdatedAt = s.Now()
 	if row.Status == state.StatusCreated { // one that is being made is visible as it is
 		marked.InputHash = ""
 	}
 	if u.kind == undoCreated || u.kind == undoReplacedFirst {
-		marked = *x.doomed(u.made) // its row may not have been confirmed
+		marked = *s.journal.doomed(u.made) // its row may not have been confirmed
 	}
-	err = x.ahead(state.Batch{PutRows: []*state.Row{&marked}})
+	err = s.journal.ahead(state.Batch{PutRows: []*state.Row{&marked}})
 	if err == nil {
 		return writtenAhead, nil
 	}
-	if x.stuck() != "" {
+	if s.stuck() != "" {
 		return notWrittenAhead, err
 	}
-	x.note(func() { x.report.PoisonFailed[u.id] = err.Error() })
+	s.ledger.note(func() { s.ledger.report.PoisonFailed[u.id] = err.Error() })
 	return notWrittenAhead, nil // the undo goes on (EX-29)
 }
 
 // staleDependents are the rows that were made from a node whose undo gave it other outputs,
 // marked: they were undone before it, against what is gone now (EX-27). They are written with
 // its own row, for once that has the new outputs only what reads them looks different.
-func (x *execution) staleDependents(id string) []*state.Row {
+func (s *saga) staleDependents(id string) []*state.Row {
 	seen := map[string]bool{id: true}
 	var stale []*state.Row
-	rows := x.rows()
+	rows := s.journal.rows()
 	for frontier := []string{id}; len(frontier) > 0; {
 		up := frontier[len(frontier)-1]
 		frontier = frontier[:len(frontier)-1]
@@ -199,39 +198,15 @@ func (x *execution) staleDependents(id string) []*state.Row {
 				continue // the next plan makes it in any case, and with the attempt that it has
 			}
 			marked := *row
-			marked.InputHash, marked.UpdatedAt = "", x.Now()
+			marked.InputHash, marked.UpdatedAt = "", s.Now()
 			stale = append(stale, &marked)
 		}
 	}
 	return stale
 }
 
-// rows are the present rows by what they were made from.
-func (x *execution) rows() map[string][]*state.Row {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	dependents := map[string][]*state.Row{}
-	add := func(row *state.Row) {
-		if row == nil || !x.scope[row.ID] {
-			return
-		}
-		for _, up := range slices.Concat(row.Dependencies, row.DependsOn) {
-			dependents[up] = append(dependents[up], row)
-		}
-	}
-	for id, row := range x.plan.Snapshot.Rows {
-		if _, written := x.written[id]; !written {
-			add(row)
-		}
-	}
-	for _, row := range x.written {
-		add(row)
-	}
-	return dependents
-}
-
 // sameOutputs reports whether a re-create gave what was recorded.
-func (x *execution) sameOutputs(prior *state.Row, outputs map[string]any) bool {
-	was, err := x.Secrets.opened(prior)
+func (s *saga) sameOutputs(prior *state.Row, outputs map[string]any) bool {
+	was, err := s.Secrets.opened(prior)
 	return err == nil && ir.Equal(was, outputs)
 }

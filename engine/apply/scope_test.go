@@ -50,8 +50,8 @@ func TestWritesStayInThePlan(t *testing.T) {
 			}
 			r := &Run{Schemas: &model.Schemas{}, Store: store, Partition: partition, Lease: handle, NodeTimeout: time.Minute}
 			x := r.begin(t.Context(), p)
-			defer x.end()
-			err = x.commit(c.batch)
+			defer x.control.end()
+			err = x.journal.commit(c.batch)
 			if c.ok != (err == nil) {
 				t.Fatalf("error %v", err)
 			}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -11,35 +13,50 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
+// journal is the only way from a run into the store. It fences, seals and retries every
+// write, and remembers what was written.
+type journal struct {
+	*Run
+	plan     *plan.Plan
+	control  *control
+	resolver *resolver
+	scope    map[string]bool // ids that may be written
+
+	unwritable atomic.Bool // the store did not take a write, and need not take the next one
+
+	mu      sync.Mutex
+	written map[string]*state.Row // rows that this run wrote, as they are now; nil = deleted
+}
+
 // commit writes state under the run's fence. The guard is asked first, and a refusal
 // by the fence is a lost lock (EX-28). A write ends with the lock, never with the run:
 // what a provider did must be recorded. The rows are copied, so that a caller may go
 // on changing them.
-func (x *execution) commit(batch state.Batch) error {
-	if err := x.Lease.Check(); err != nil {
-		return x.lose(x.leaseLost())
-	}
-	if err := x.inScope(batch); err != nil {
+func (j *journal) commit(batch state.Batch) error {
+	if err := j.control.check(); err != nil {
 		return err
 	}
-	fence := x.Lease.Fence()
-	if err := x.seal(&batch, fence.Epoch); err != nil {
+	if err := j.inScope(batch); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(x.writes, x.NodeTimeout)
+	fence := j.Lease.Fence()
+	if err := j.seal(&batch, fence.Epoch); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(j.control.writes, j.NodeTimeout)
 	defer cancel()
-	err := x.persist(ctx, func() error { return x.Store.Commit(ctx, x.Partition, fence, batch) })
+	err := j.persist(ctx, func() error { return j.Store.Commit(ctx, j.Partition, fence, batch) })
 	if model.IsKind(err, model.FencedWriteError) {
-		return x.lose(err)
+		return j.control.lose(err)
 	}
-	if err != nil && x.writes.Err() != nil {
-		return x.lostOver(err)
+	if err != nil && j.control.writes.Err() != nil {
+		return j.lostOver(err)
 	}
 	switch {
 	case err == nil:
-		x.keep(batch)
+		j.keep(batch)
 	case noStore(err):
-		x.note(func() { x.unwritten = true })
+		j.unwritable.Store(true)
 	}
 	return stateError(err)
 }
@@ -51,8 +68,8 @@ func noStore(err error) bool {
 
 // lostOver is that the lock ended while a write was tried, with why the write did not succeed
 // until then: a store that takes no write takes no renewal either.
-func (x *execution) lostOver(err error) error {
-	lost := context.Cause(x.writes)
+func (j *journal) lostOver(err error) error {
+	lost := context.Cause(j.control.writes)
 	if !noStore(err) || errors.Is(err, context.Canceled) {
 		return lost
 	}
@@ -61,29 +78,29 @@ func (x *execution) lostOver(err error) error {
 
 // ahead writes what precedes a change of the world, and thereby proves the right to it
 // (EX-18).
-func (x *execution) ahead(batch state.Batch) error {
+func (j *journal) ahead(batch state.Batch) error {
 	batch.Ahead = true
-	return x.commit(batch)
+	return j.commit(batch)
 }
 
 // persist asks the store, and asks again while it is not available and the lock is held
 // (LS-22): every try proves the fence anew, and a write whose answer was lost may be
 // repeated. Once the run was told to end it is asked only once: what is not confirmed then is
 // recorded as being made, as if the process had died.
-func (x *execution) persist(ctx context.Context, ask func() error) error {
+func (j *journal) persist(ctx context.Context, ask func() error) error {
 	for attempt := 0; ; attempt++ {
 		err := ask()
-		if err == nil || x.Backoff == nil || !errors.Is(err, state.ErrUnavailable) || x.Lease.Check() != nil {
+		if err == nil || j.Backoff == nil || !errors.Is(err, state.ErrUnavailable) || j.Lease.Check() != nil {
 			return err
 		}
-		wait, again := x.Backoff(attempt)
+		wait, again := j.Backoff(attempt)
 		if !again {
 			return err
 		}
 		timer := time.NewTimer(wait)
 		select {
 		case <-timer.C:
-		case <-x.caller.Done():
+		case <-j.control.outer.Done():
 			timer.Stop()
 			return err
 		case <-ctx.Done():
@@ -95,9 +112,9 @@ func (x *execution) persist(ctx context.Context, ask func() error) error {
 
 // seal gives a batch rows of its own, with what is sensitive encrypted: nothing is written
 // on any other way.
-func (x *execution) seal(batch *state.Batch, epoch int64) error {
+func (j *journal) seal(batch *state.Batch, epoch int64) error {
 	rows, entries := slices.Clone(batch.PutRows), slices.Clone(batch.PutPending)
-	seal := x.sealer()
+	seal := j.sealer()
 	for i, row := range rows {
 		sealed, err := seal.row(row)
 		if err != nil {
@@ -118,31 +135,31 @@ func (x *execution) seal(batch *state.Batch, epoch int64) error {
 }
 
 // sealer is what decides what of the run is a secret.
-func (x *execution) sealer() sealer {
-	return sealer{Secrets: x.Secrets, schemas: x.Schemas, secrecy: x.plan.Secrecy(), values: x.values(), stored: x.row, outputs: x.plan.Snapshot.Outputs}
+func (j *journal) sealer() sealer {
+	return sealer{Secrets: j.Secrets, schemas: j.Schemas, secrecy: j.plan.Secrecy(), values: j.resolver.values(), stored: j.row, outputs: j.plan.Snapshot.Outputs}
 }
 
 // keep remembers what is written: the fence keeps everybody else from writing, so that
 // a rollback need not read it back.
-func (x *execution) keep(batch state.Batch) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+func (j *journal) keep(batch state.Batch) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
 	for _, id := range batch.DeleteRows {
-		x.written[id] = nil
+		j.written[id] = nil
 	}
 	for _, row := range batch.PutRows {
-		x.written[row.ID] = row
+		j.written[row.ID] = row
 	}
 }
 
 // row is the row of a node as it is now; nil without one.
-func (x *execution) row(id string) *state.Row {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	if row, ok := x.written[id]; ok {
+func (j *journal) row(id string) *state.Row {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if row, ok := j.written[id]; ok {
 		return row
 	}
-	return x.plan.Snapshot.Rows[id]
+	return j.plan.Snapshot.Rows[id]
 }
 
 // scope is what a run of the plan may write: the nodes that it has a verdict on and the
@@ -162,7 +179,7 @@ func scope(p *plan.Plan) map[string]bool {
 
 // inScope refuses a write of what the plan is not about, which is a mistake of the
 // engine.
-func (x *execution) inScope(batch state.Batch) error {
+func (j *journal) inScope(batch state.Batch) error {
 	ids := slices.Concat(batch.DeleteRows, batch.DeletePending)
 	for _, row := range batch.PutRows {
 		ids = append(ids, row.ID)
@@ -171,7 +188,7 @@ func (x *execution) inScope(batch state.Batch) error {
 		ids = append(ids, entry.NodeID, entry.Row.ID)
 	}
 	for _, id := range ids {
-		if !x.scope[id] {
+		if !j.scope[id] {
 			return model.Errorf(model.AtlantideError, model.ClassUnknown,
 				"nothing was written: %s is not part of the plan that runs; report this as a bug", id)
 		}
@@ -181,8 +198,8 @@ func (x *execution) inScope(batch state.Batch) error {
 
 // alongside writes what a failure leaves to record and returns the failure; a write
 // that fails too goes with it.
-func (x *execution) alongside(failure error, batch state.Batch) error {
-	err := x.commit(batch)
+func (j *journal) alongside(failure error, batch state.Batch) error {
+	err := j.commit(batch)
 	if err == nil {
 		return failure
 	}
@@ -201,4 +218,73 @@ func stateError(err error) error {
 		return err
 	}
 	return model.Errorf(model.StateError, model.ClassTransient, "the state could not be written: %w", err)
+}
+
+// probe asks the store whether a write would commit.
+func (j *journal) probe() error {
+	if err := j.control.check(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(j.control.writes, j.NodeTimeout)
+	defer cancel()
+	err := j.persist(ctx, func() error { return j.Store.CheckFence(ctx, j.Partition, j.Lease.Fence()) })
+	switch {
+	case model.IsKind(err, model.FencedWriteError):
+		return j.control.lose(err)
+	case err != nil && j.control.writes.Err() != nil:
+		return context.Cause(j.control.writes)
+	}
+	return stateError(err)
+}
+
+// writeAhead records that a create is about to be called.
+func (j *journal) writeAhead(row, left *state.Row) error {
+	row.Status, row.Attempt = state.StatusCreating, ""
+	if left != nil {
+		outputs, err := j.Secrets.opened(left)
+		if err != nil {
+			return unreadable(left, err) // the row would lose what it knows of an earlier try
+		}
+		row.Attempt, row.Outputs = left.Attempt, outputs
+	}
+	if row.Attempt == "" {
+		row.Attempt = j.NewID()
+	}
+	return j.ahead(state.Batch{PutRows: []*state.Row{row}})
+}
+
+// doomed is a row as it is while a delete may or may not have got to what it stands for. If
+// that is known by its outputs, a later create is another attempt: providers refuse to use
+// the token of something that is gone.
+func (j *journal) doomed(row *state.Row) *state.Row {
+	marked := *row
+	if row.Status == state.StatusCreated {
+		marked.Attempt = ""
+	}
+	marked.Status, marked.InputHash, marked.UpdatedAt = state.StatusCreating, "", j.Now()
+	return &marked
+}
+
+// rows are the present rows by what they were made from.
+func (j *journal) rows() map[string][]*state.Row {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	dependents := map[string][]*state.Row{}
+	add := func(row *state.Row) {
+		if row == nil || !j.scope[row.ID] {
+			return
+		}
+		for _, up := range slices.Concat(row.Dependencies, row.DependsOn) {
+			dependents[up] = append(dependents[up], row)
+		}
+	}
+	for id, row := range j.plan.Snapshot.Rows {
+		if _, written := j.written[id]; !written {
+			add(row)
+		}
+	}
+	for _, row := range j.written {
+		add(row)
+	}
+	return dependents
 }

@@ -1,0 +1,78 @@
+package apply
+
+import (
+	"github.com/atlantide-org/atlantide-operator/engine/ir"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/plan"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
+)
+
+// movedOn reports whether what a node is to become is another object: a row that is marked
+// for a look is planned as an update also where what it refers to changes in the same run
+// and only now it shows that no update can do it.
+func (res *resolver) movedOn(prior, row *state.Row, inputs map[string]any) bool {
+	if prior.Kind == model.KindData {
+		return false
+	}
+	same, known := res.identities(prior, row, inputs)
+	return known && !same
+}
+
+// oneObject reports whether a recorded half and what inputs describe would be one object in
+// the world: of one address, or of one identity. Planning finds it where that is
+// written out (PL-11).
+func (res *resolver) oneObject(old *state.Row, inputs map[string]any) bool {
+	schema := res.Schemas.Type(old.Type)
+	if schema == nil {
+		return false
+	}
+	was := res.inputsOf(old)
+	if address, known := schema.ObjectAddress(was); known {
+		now, known := schema.ObjectAddress(inputs)
+		return known && now == address
+	}
+	identity := schema.IdentityFields()
+	for _, field := range identity {
+		if name, known := was[field]; !known || name == nil || !ir.Equal(name, inputs[field]) {
+			return false
+		}
+	}
+	return len(identity) > 0
+}
+
+// movedAway reports whether what a row being created stands for cannot become what the next
+// row does. It may have another identity: an immutable field of it is known to differ, and
+// creating over it would leave it behind with nobody who knows of it. Or a delete may have
+// got to it before anybody knew it by its outputs, so that its attempt must not be repeated.
+func (res *resolver) movedAway(left, row *state.Row, inputs map[string]any) bool {
+	if left.Kind == model.KindData {
+		return false
+	}
+	if left.InputHash == "" && left.Attempt != "" {
+		return true
+	}
+	same, known := res.identities(left, row, inputs)
+	return known && !same
+}
+
+// identities compares a recorded half with the next row by their immutable fields. known
+// is false where one of them is not known and none differs.
+func (res *resolver) identities(left, row *state.Row, inputs map[string]any) (same, known bool) {
+	schema := res.Schemas.Type(left.Type)
+	if schema == nil {
+		return false, false
+	}
+	was, known := res.inputsOf(left), true
+	for i := range schema.Fields {
+		f := &schema.Fields[i]
+		if f.Mutability != model.Immutable {
+			continue
+		}
+		same, sure := plan.SameField(left, row, f.Name, was, inputs, res.Secrets.Digests)
+		if sure && !same {
+			return false, true
+		}
+		known = known && sure
+	}
+	return known, known
+}

@@ -1,0 +1,63 @@
+package apply
+
+import (
+	"context"
+
+	"github.com/atlantide-org/atlantide-operator/engine/plan"
+)
+
+// task is the work on one node in one phase.
+type task struct {
+	*parts
+}
+
+// node runs the work of one node within its time and reports how it went.
+func (t *task) node(c *plan.Change, work func(ctx context.Context, c *plan.Change) error) error {
+	detail := map[string]any{}
+	if c.StateOnly {
+		detail["state_only"] = true
+	}
+	t.events.emit(Event{Phase: "node_start", NodeID: c.NodeID, Action: string(c.Action), Detail: detail})
+	if err := t.timed(c, work); err != nil {
+		return err
+	}
+	action := string(c.Action)
+	t.ledger.note(func() {
+		if taken := t.ledger.report.Downgraded[c.NodeID]; taken != "" {
+			action, detail["planned"] = taken, string(c.Action)
+		}
+		if t.ledger.report.PutOff[c.NodeID] != "" {
+			action, detail["planned"] = string(plan.Noop), string(c.Action)
+		}
+	})
+	t.events.emit(Event{Phase: "node_finish", NodeID: c.NodeID, Action: action, Detail: detail})
+	return nil
+}
+
+// timed runs the work of one node within its time and notes its failure (EX-3, EX-32).
+func (t *task) timed(c *plan.Change, work func(ctx context.Context, c *plan.Change) error) error {
+	ctx, cancel := context.WithTimeoutCause(t.control.calls, t.NodeTimeout, errNodeTimeout)
+	defer cancel()
+	err := work(ctx, c)
+	if err == nil {
+		return nil
+	}
+	if t.goneEarly(c) {
+		err = goneAlready(err, oldHalf(c))
+	}
+	e := *asError(err)
+	if e.NodeID == "" {
+		e.NodeID = c.NodeID
+	}
+	t.ledger.note(func() { t.ledger.failures = append(t.ledger.failures, &e) })
+	t.events.emit(Event{Phase: "node_fail", NodeID: c.NodeID, Action: string(c.Action), Detail: map[string]any{"error": e.Error()}})
+	return &e
+}
+
+// goneEarly reports whether the old half of a node went in phase 0 and does not come back:
+// nothing is undone, or an undo would meet what the create may have made (EX-26).
+func (t *task) goneEarly(c *plan.Change) bool {
+	t.ledger.mu.Lock()
+	defer t.ledger.mu.Unlock()
+	return t.ledger.early[c.NodeID] != nil && (t.ledger.tried[c.NodeID] || t.plan.OnFailure != plan.OnFailureRollback)
+}
