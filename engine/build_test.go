@@ -322,29 +322,19 @@ func TestBuildRefuses(t *testing.T) {
 	wantKind(t, err, model.ArtifactError, "more than the 500")
 }
 
-// A rule of a type that trips over what nobody could have written does not end the
-// process.
-func TestARuleThatPanicsRefusesTheArtifact(t *testing.T) {
+// A defect in the check of an artifact does not end the process.
+func TestAPanicRefusesTheArtifact(t *testing.T) {
 	d := newDesk(t)
 	c := d.compileText(documented)
 	data := d.mustBuild(c)
-	file := *d.engine.Registry.Schemas().Type("local.File")
-	file.Rules = []model.Rule{{Fields: []string{"path"}, Holds: func(map[string]model.Value) bool { panic("boom") }}}
-	schemas, err := model.NewSchemas(&model.ProviderSchema{Name: "local", Version: "1.0.0", Types: []*model.ResourceType{&file}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	d.engine.Registry = otherSchemas{d.engine.Registry, schemas}
-	_, err = d.engine.Verify(data, engine.ArtifactOptions{})
+	d.engine.Registry = panickingRegistry{d.engine.Registry}
+	_, err := d.engine.Verify(data, engine.ArtifactOptions{})
 	wantKind(t, err, model.ArtifactError, "boom")
 }
 
-type otherSchemas struct {
-	engine.Registry
-	schemas *model.Schemas
-}
+type panickingRegistry struct{ engine.Registry }
 
-func (r otherSchemas) Schemas() *model.Schemas { return r.schemas }
+func (panickingRegistry) Schemas() *model.Schemas { panic("boom") }
 
 // Secrets are handles in a file, at any depth (SC-17).
 func TestAnArtifactHoldsHandles(t *testing.T) {

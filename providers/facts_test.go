@@ -246,7 +246,7 @@ func TestOutputsSayWhatTheyAreDerivedFrom(t *testing.T) {
 				if f.DerivedFrom == nil {
 					t.Errorf("%s.%s does not say what it is derived from", typ.Name, f.Name)
 				}
-				if f.Derive != nil && len(f.DerivedFrom) == 0 {
+				if f.Derive != "" && len(f.DerivedFrom) == 0 {
 					t.Errorf("%s.%s is worked out from no input", typ.Name, f.Name)
 				}
 				for _, input := range f.DerivedFrom {

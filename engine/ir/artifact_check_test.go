@@ -51,17 +51,13 @@ func TestPinsOfProviders(t *testing.T) {
 func schemas(t *testing.T, version string) *model.Schemas {
 	t.Helper()
 	text, list := model.FieldType{Kind: model.KindString}, model.FieldType{Kind: model.KindList, Elem: &model.FieldType{Kind: model.KindInt}}
-	port := model.FieldType{Kind: model.KindInt, Checks: []model.Check{{Must: "be a port", Holds: func(v model.Value) bool { return v.(int64) < 65536 }}}}
+	port := model.FieldType{Kind: model.KindInt, Checks: []model.Check{{Must: "be a port", Kind: model.CheckRange, Max: new(65535.0)}}}
 	rule := &model.NestedType{
 		Name: "Rule",
 		Fields: []model.Field{
 			{Name: "from", Type: port, Required: true}, {Name: "to", Type: model.FieldType{Kind: model.KindInt, Nullable: true}},
 		},
-		Rules: []model.Rule{{Fields: []string{"from", "to"}, Must: "be in order", Holds: func(f map[string]model.Value) bool {
-			from, known := f["from"].(int64)
-			to, alsoKnown := f["to"].(int64)
-			return !known || !alsoKnown || from <= to
-		}}},
+		Rules: []model.Rule{{Fields: []string{"from", "to"}, Must: "be in order", Require: model.Condition{Kind: model.CondAtMost, Field: "from", Other: "to"}}},
 	}
 	file := &model.ResourceType{
 		Name: "local.File", Provider: "local", Class: "File", Kind: model.KindResource,
@@ -80,9 +76,10 @@ func schemas(t *testing.T, version string) *model.Schemas {
 			{Name: "rules", Type: model.FieldType{Kind: model.KindList, Elem: &model.FieldType{Kind: model.KindNested, Nested: rule}}},
 			{Name: "either", Type: model.FieldType{Kind: model.KindUnion, Alternatives: []model.FieldType{text, list}}},
 		},
-		Rules: []model.Rule{{Fields: []string{"mode", "content"}, Must: "have a content to be rw", Holds: func(f map[string]model.Value) bool {
-			return f["mode"] != "rw" || f["content"] != ""
-		}}},
+		Rules: []model.Rule{{Fields: []string{"mode", "content"}, Must: "have a content to be rw", Require: model.Condition{Kind: model.CondAny, Of: []model.Condition{
+			{Kind: model.CondNone, Of: []model.Condition{{Kind: model.CondEquals, Field: "mode", Value: "rw"}}},
+			{Kind: model.CondPasses, Field: "content", Check: &model.Check{Kind: model.CheckLength, Min: new(1.0)}},
+		}}}},
 	}
 	old := &model.ResourceType{Name: "local.Old", Provider: "local", Class: "Old", Kind: model.KindResource, Unsupported: "it is not there yet"}
 	data := &model.ResourceType{Name: "local.Data", Provider: "local", Class: "Data", Kind: model.KindData}

@@ -198,11 +198,7 @@ func (c *conformance) rules(rules []model.Rule, fields map[string]any, path stri
 			return
 		}
 		r := &rules[i]
-		values := make(map[string]model.Value, len(r.Fields))
-		for _, name := range r.Fields {
-			values[name] = fields[name]
-		}
-		if !r.Holds(values) {
+		if !r.Holds(fields) {
 			c.fail(path+strings.Join(r.Fields, ", "), "must %s", r.Must)
 		}
 	}

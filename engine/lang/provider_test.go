@@ -17,7 +17,7 @@ func shopSchemas(t *testing.T) *model.Schemas {
 	t.Helper()
 	text := model.FieldType{Kind: model.KindString}
 	short := model.FieldType{Kind: model.KindString, Checks: []model.Check{{
-		Must: "be at most 3 long", Holds: func(v model.Value) bool { return len(v.(string)) <= 3 },
+		Must: "be at most 3 long", Kind: model.CheckLength, Max: new(3.0),
 	}}}
 	part := &model.NestedType{
 		Name: "Part",
@@ -25,11 +25,7 @@ func shopSchemas(t *testing.T) *model.Schemas {
 			{Name: "low", Type: model.FieldType{Kind: model.KindInt}, Default: int64(0)},
 			{Name: "high", Type: model.FieldType{Kind: model.KindInt}, Default: int64(9)},
 		},
-		Rules: []model.Rule{{Fields: []string{"low", "high"}, Must: "not cross", Holds: func(f map[string]model.Value) bool {
-			low, okLow := f["low"].(int64)
-			high, okHigh := f["high"].(int64)
-			return !okLow || !okHigh || low <= high
-		}}},
+		Rules: []model.Rule{{Fields: []string{"low", "high"}, Must: "not cross", Require: model.Condition{Kind: model.CondAtMost, Field: "low", Other: "high"}}},
 	}
 	parts := model.FieldType{Kind: model.KindList, Elem: &model.FieldType{Kind: model.KindNested, Nested: part}}
 	union := model.FieldType{Kind: model.KindUnion, Nullable: true, Alternatives: []model.FieldType{text, {Kind: model.KindList, Elem: &short}}}
@@ -44,9 +40,10 @@ func shopSchemas(t *testing.T) *model.Schemas {
 			{Name: "digest", Type: text, Default: "", Fill: &model.Fill{Kind: model.FillText, From: "path"}},
 			{Name: "out", Type: text, Mutability: model.Computed},
 		},
-		Rules: []model.Rule{{Fields: []string{"code", "who"}, Must: "give one", Holds: func(f map[string]model.Value) bool {
-			return f["code"] != "" || f["who"] != nil
-		}}},
+		Rules: []model.Rule{{Fields: []string{"code", "who"}, Must: "give one", Require: model.Condition{Kind: model.CondAny, Of: []model.Condition{
+			{Kind: model.CondPasses, Field: "code", Check: &model.Check{Kind: model.CheckLength, Min: new(1.0)}},
+			{Kind: model.CondNotNull, Field: "who"},
+		}}}},
 		Constants: []model.Constant{{Name: "Verb", Members: []model.Constant{{Name: "Buy", Value: "shop:Buy"}}}},
 	}
 	schemas, err := model.NewSchemas(&model.ProviderSchema{

@@ -54,9 +54,9 @@ type Field struct {
 	// one of them is a secret, the value is. nil is any input, empty is none, as of what a
 	// provider makes up. The IdentityField of a type that says nothing is made up.
 	DerivedFrom []string
-	// Derive, of a computed field, works its value out from the resolved inputs of DerivedFrom
-	// alone; nil where only the provider knows it, false where an input is not known.
-	Derive func(inputs map[string]any) (value any, known bool)
+	// Derive, of a computed field, gives its value from the inputs in DerivedFrom; "" where
+	// only the provider knows it.
+	Derive Derivation
 	Fill   *Fill
 	Doc    string
 }
@@ -85,10 +85,8 @@ type ResourceType struct {
 	Doc      string
 	Fields   []Field // in declaration order
 	Rules    []Rule
-	// Address says what alone names the object in the world, so that two nodes with one
-	// address would be one object; nil where the provider hands out an identity. Values
-	// of inputs that are not known yet may be markers.
-	Address func(inputs map[string]any) (address string, known bool)
+	// Address is nil where the provider hands out an identity.
+	Address *Address
 	// IdentityField is the computed field whose value an import must be given to find an
 	// existing object; "" where the inputs alone name it (RF-12).
 	IdentityField string
@@ -165,22 +163,13 @@ func (t *ResourceType) Sources(output string, properties map[string]any) []strin
 	return inputs
 }
 
-// Derived is the value of an output as inputs alone give it; false where they do not.
-func (t *ResourceType) Derived(output string, inputs map[string]any) (any, bool) {
-	f := t.Field(output)
-	if f == nil || f.Derive == nil {
-		return nil, false
-	}
-	return f.Derive(inputs)
-}
-
 // ObjectAddress is type and address of the object that inputs describe; false where the
 // type has no addresses or this one is not known.
 func (t *ResourceType) ObjectAddress(inputs map[string]any) (string, bool) {
 	if t.Address == nil {
 		return "", false
 	}
-	address, known := t.Address(inputs)
+	address, known := t.Address.Of(inputs)
 	return t.Name + " " + address, known
 }
 

@@ -40,10 +40,7 @@ func testSchemas(t fataler) *model.Schemas {
 	file := resource("local", "File", field("path", model.Immutable), field("content", model.Mutable), field("checksum", model.Computed))
 	file.Fields[0].Printable = true
 	file.Identity = []string{"path"}
-	file.Address = func(inputs map[string]any) (string, bool) {
-		path, known := inputs["path"].(string)
-		return path, known
-	}
+	file.Address = &model.Address{Kind: model.AddressPath, Fields: []string{"path"}}
 	schemas, err := model.NewSchemas(
 		&model.ProviderSchema{Name: "local", Version: "1.0.0", Types: []*model.ResourceType{file}},
 		&model.ProviderSchema{Name: "aws", Version: "1.0.0", Types: []*model.ResourceType{

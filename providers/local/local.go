@@ -23,8 +23,8 @@ type Provider struct {
 	locks  stripes
 }
 
-func newProvider(p policy) *Provider {
-	return &Provider{policy: p, schema: declared(p.address), locks: newStripes()}
+func newProvider(p policy, roots ...string) *Provider {
+	return &Provider{policy: p, schema: declared(roots), locks: newStripes()}
 }
 
 // policy says which folder holds a node's files and which paths are good there.
@@ -33,8 +33,6 @@ type policy interface {
 	validate(files []*model.Request) error
 	// locate finds the place of a path that was resolved.
 	locate(r *model.Request, path string) (*place, error)
-	// address is the one spelling of a path among all that name the same file.
-	address(path string) string
 }
 
 // Schema is the declaration of the types.

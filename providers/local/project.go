@@ -21,7 +21,7 @@ func NewProject(dir string, reserved ...Reserved) (*Provider, error) {
 		p.roots = append(p.roots, target)
 	}
 	p.reserve(reserved)
-	return newProvider(p), nil
+	return newProvider(p, p.roots...), nil
 }
 
 // project holds the names under which the folder is known: as given, and with its own
@@ -37,7 +37,7 @@ func (p project) locate(_ *model.Request, path string) (*place, error) {
 	if path == "" || strings.ContainsRune(path, 0) {
 		return nil, refuse("path '%s' is empty or holds a NUL character", shown(path))
 	}
-	rel, inside := p.relative(path)
+	rel, inside := model.PathWithin(p.roots, path)
 	switch {
 	case !inside:
 		return nil, refuse("path '%s' is outside the project folder", shown(path))
@@ -49,27 +49,4 @@ func (p project) locate(_ *model.Request, path string) (*place, error) {
 			"give the file another path, or take its node off the state if one is recorded there", shown(path), shown(own))
 	}
 	return &place{root: p.roots[0], path: rel, shown: path, keepMode: true}, nil
-}
-
-// address is the path from the root, whichever of the root's names leads there.
-func (p project) address(path string) string {
-	if rel, inside := p.relative(path); inside {
-		return rel
-	}
-	return filepath.ToSlash(filepath.Clean(path))
-}
-
-// relative is a path from the root, with slashes and clean; false where it leads out.
-func (p project) relative(path string) (rel string, inside bool) {
-	for _, root := range p.roots {
-		full := path
-		if !filepath.IsAbs(path) {
-			full = filepath.Join(root, path)
-		}
-		rel, err := filepath.Rel(root, full)
-		if err == nil && filepath.IsLocal(rel) {
-			return filepath.ToSlash(rel), true
-		}
-	}
-	return "", false
 }

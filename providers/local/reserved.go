@@ -4,6 +4,8 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
 // Reserved is a file or a folder that the project keeps for itself: no config reads, writes
@@ -32,7 +34,7 @@ func (p *project) reserve(all []Reserved) {
 }
 
 func (p *project) reserveOne(full string) {
-	if rel, inside := p.relative(full); inside && rel != "." {
+	if rel, inside := model.PathWithin(p.roots, full); inside && rel != "." {
 		p.reserved[rel] = true
 	}
 }

@@ -122,7 +122,7 @@ func TestAddress(t *testing.T) {
 		t.Run(c.reason, func(t *testing.T) {
 			schemas, err := model.NewSchemas(c.p.Schema())
 			must(t, err)
-			got, known := schemas.Type("local.File").Address(map[string]any{"path": c.path})
+			got, known := schemas.Type("local.File").Address.Of(map[string]any{"path": c.path})
 			if got != c.want || known != (c.want != "") {
 				t.Errorf("%v has the address %q (%v), want %q", c.path, got, known, c.want)
 			}

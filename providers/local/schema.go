@@ -12,9 +12,9 @@ const (
 	fieldChecksum = "checksum"
 )
 
-// declared is the declaration of the types, in which a file is the one at the address of its
-// path (providers.md 2.26 to 2.28).
-func declared(address func(path string) string) *model.ProviderSchema {
+// declared is the declaration of the types (providers.md 2.26 to 2.28). roots are the names of
+// the folder that absolute paths may lead into; tenants have none.
+func declared(roots []string) *model.ProviderSchema {
 	text := model.FieldType{Kind: model.KindString}
 	return &model.ProviderSchema{
 		Name:    "local",
@@ -23,19 +23,13 @@ func declared(address func(path string) string) *model.ProviderSchema {
 		Types: []*model.ResourceType{
 			{
 				Name: typeFile, Provider: "local", Class: "File", Kind: model.KindResource,
-				Doc: "A text file.",
-				Address: func(inputs map[string]any) (string, bool) {
-					p, known := inputs[fieldPath].(string)
-					if !known {
-						return "", false
-					}
-					return address(p), true
-				},
+				Doc:      "A text file.",
+				Address:  &model.Address{Kind: model.AddressPath, Fields: []string{fieldPath}, Roots: roots},
 				Identity: []string{fieldPath},
 				Fields: []model.Field{
 					{Name: fieldPath, Type: text, Mutability: model.Immutable, Required: true, Printable: true, Doc: "Where the file is, relative to the root."},
 					{Name: fieldContent, Type: text, Mutability: model.Mutable, Default: "", Doc: "The text, written as UTF-8."},
-					{Name: fieldChecksum, Type: text, Mutability: model.Computed, DerivedFrom: []string{fieldContent}, Derive: checksumOf, Doc: "The hex SHA-256 of the content."},
+					{Name: fieldChecksum, Type: text, Mutability: model.Computed, DerivedFrom: []string{fieldContent}, Derive: model.DeriveSHA256, Doc: "The hex SHA-256 of the content."},
 				},
 			},
 			{
@@ -56,9 +50,4 @@ func declared(address func(path string) string) *model.ProviderSchema {
 			},
 		},
 	}
-}
-
-func checksumOf(inputs map[string]any) (any, bool) {
-	content, known := inputs[fieldContent].(string)
-	return checksum([]byte(content)), known
 }

@@ -164,9 +164,6 @@ func (t tenants) locate(r *model.Request, p string) (*place, error) {
 		room: &room{t, filepath.Clean(namespace), uid}}, nil
 }
 
-// address cleans also what no tenant may write, since a row may hold it.
-func (t tenants) address(p string) string { return path.Clean(p) }
-
 var errOff = refuse("local files are switched off in this installation: the operator runs without a local data root (--local-data-root)")
 
 // ownerFolder takes "{namespace}/{uid}" apart and accepts nothing that could be a

@@ -57,8 +57,8 @@ func size(name string, usual, most int64, doc string) model.Field {
 	return model.Field{
 		Name: name, Mutability: model.Immutable, Default: usual, Doc: doc,
 		Type: model.FieldType{Kind: model.KindInt, Checks: []model.Check{{
-			Must:  fmt.Sprintf("be from 1 to %d", most),
-			Holds: func(v model.Value) bool { n, ok := v.(int64); return ok && 1 <= n && n <= most },
+			Must: fmt.Sprintf("be from 1 to %d", most),
+			Kind: model.CheckRange, Min: new(1.0), Max: new(float64(most)),
 		}}},
 	}
 }

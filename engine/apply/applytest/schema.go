@@ -19,6 +19,7 @@ func Schema() *model.ProviderSchema {
 			},
 		}
 	}
+	byKey := &model.Address{Kind: model.AddressExact, Fields: []string{"key"}}
 	bucket, ticket := object("Bucket"), object("Ticket")
 	bucket.Address, bucket.IdentityField = byKey, ""
 	ticket.Untraceable = true
@@ -34,9 +35,4 @@ func Schema() *model.ProviderSchema {
 			{Name: "answer", Type: text, Mutability: model.Computed},
 		}},
 	}}
-}
-
-func byKey(inputs map[string]any) (string, bool) {
-	key, known := inputs["key"].(string)
-	return key, known
 }

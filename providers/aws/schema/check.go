@@ -2,76 +2,74 @@ package schema
 
 import (
 	"fmt"
-	"net/netip"
 	"regexp"
-	"strings"
-	"unicode/utf8"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// onText makes a check of a text.
-func onText(must string, holds func(s string) bool) model.Check {
-	return model.Check{Must: must, Holds: func(v model.Value) bool {
-		s, ok := v.(string)
-		return ok && holds(s)
-	}}
-}
+// Checks of one value.
 
 func matches(must, pattern string) model.Check {
-	return onText(must, regexp.MustCompile(`\A(?:`+pattern+`)\z`).MatchString)
+	return model.Check{Kind: model.CheckPattern, Must: must, Pattern: regexp.MustCompile(`^(?:` + pattern + `)$`)}
 }
 
-func length(least, most int) model.Check {
-	return onText(fmt.Sprintf("be %d-%d characters long", least, most), func(s string) bool {
-		n := utf8.RuneCountInString(s)
-		return least <= n && n <= most
-	})
+func length(least, most float64) model.Check {
+	return model.Check{Kind: model.CheckLength, Must: fmt.Sprintf("be %.0f-%.0f characters long", least, most), Min: &least, Max: &most}
 }
 
-func atMost(most int) model.Check {
-	return onText(fmt.Sprintf("be at most %d characters long", most), func(s string) bool {
-		return utf8.RuneCountInString(s) <= most
-	})
+func atMost(most float64) model.Check {
+	return model.Check{Kind: model.CheckLength, Must: fmt.Sprintf("be at most %.0f characters long", most), Max: &most}
 }
 
 func without(part string) model.Check {
-	return onText("not hold '"+part+"'", func(s string) bool { return !strings.Contains(s, part) })
+	return model.Check{Kind: model.CheckExcludes, Must: "not hold '" + part + "'", Text: part}
 }
 
-// Limits of a domain name and of its labels, in characters.
-const (
-	maxDomain = 253
-	maxLabel  = 63
-)
-
-var label = regexp.MustCompile(`\A[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?\z`)
-
-// dottedDomain is a host name of at least two labels, perhaps below a wildcard
-// (providers.md 1.14).
 func dottedDomain() model.Check {
-	must := fmt.Sprintf("be a domain name of at least 2 labels of 1-%d letters, digits and inner hyphens, at most %d characters in all",
-		maxLabel, maxDomain)
-	return onText(must, func(s string) bool {
-		s = strings.TrimSuffix(s, ".")
-		if len(s) > maxDomain {
-			return false
-		}
-		labels := strings.Split(strings.TrimPrefix(s, "*."), ".")
-		for _, l := range labels {
-			if len(l) > maxLabel || !label.MatchString(l) {
-				return false
-			}
-		}
-		return len(labels) >= 2
-	})
+	const must = "be a domain name of at least 2 labels of 1-63 letters, digits and inner hyphens, at most 253 characters in all"
+	return model.Check{Kind: model.CheckDomain, Must: must}
 }
 
 // ipv4CIDR is an IPv4 network in the one spelling that AWS gives back.
 func ipv4CIDR() model.Check {
 	const must = "be an IPv4 network such as 10.0.0.0/16: four numbers of 0-255 and a prefix of 0-32, without leading zeros or host bits"
-	return onText(must, func(s string) bool {
-		p, err := netip.ParsePrefix(s)
-		return err == nil && p.Addr().Is4() && p == p.Masked()
-	})
+	return model.Check{Kind: model.CheckIPv4CIDR, Must: must}
+}
+
+// Conditions of rules.
+
+func given(field string) model.Condition { return model.Condition{Kind: model.CondGiven, Field: field} }
+
+func notNull(field string) model.Condition {
+	return model.Condition{Kind: model.CondNotNull, Field: field}
+}
+
+func known(field string) model.Condition { return model.Condition{Kind: model.CondKnown, Field: field} }
+
+func equals(field string, v model.Value) model.Condition {
+	return model.Condition{Kind: model.CondEquals, Field: field, Value: v}
+}
+
+func passes(field string, c model.Check) model.Condition {
+	return model.Condition{Kind: model.CondPasses, Field: field, Check: &c}
+}
+
+func allOf(of ...model.Condition) model.Condition {
+	return model.Condition{Kind: model.CondAll, Of: of}
+}
+
+func anyOf(of ...model.Condition) model.Condition {
+	return model.Condition{Kind: model.CondAny, Of: of}
+}
+
+func exactlyOne(of ...model.Condition) model.Condition {
+	return model.Condition{Kind: model.CondOne, Of: of}
+}
+
+func noneOf(of ...model.Condition) model.Condition {
+	return model.Condition{Kind: model.CondNone, Of: of}
+}
+
+func implies(premise, conclusion model.Condition) model.Condition {
+	return anyOf(noneOf(premise), conclusion)
 }

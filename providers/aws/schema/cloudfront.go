@@ -25,7 +25,7 @@ func delivery() []*model.ResourceType {
 	}))
 	distribution.Rules = []model.Rule{{
 		Fields: []string{"aliases", "certificate_arn"}, Must: "give aliases and certificate_arn together, or neither",
-		Holds: func(f map[string]model.Value) bool { return given(f["aliases"]) == given(f["certificate_arn"]) },
+		Require: noneOf(exactlyOne(given("aliases"), given("certificate_arn"))),
 	}}
 	return []*model.ResourceType{access, distribution}
 }

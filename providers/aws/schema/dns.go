@@ -38,14 +38,11 @@ func names() []*model.ResourceType {
 	record.Rules = []model.Rule{
 		{
 			Fields: []string{"records", "alias"}, Must: "give exactly 1 of records and alias",
-			Holds: func(f map[string]model.Value) bool { return count(f, "records", "alias") == 1 },
+			Require: exactlyOne(given("records"), given("alias")),
 		},
 		{
 			Fields: []string{"ttl", "alias"}, Must: fmt.Sprintf("leave ttl at %d with an alias, which has none of its own", defaultTTL),
-			Holds: func(f map[string]model.Value) bool {
-				ttl, known := f["ttl"].(int64)
-				return !given(f["alias"]) || !known || ttl == defaultTTL
-			},
+			Require: implies(given("alias"), equals("ttl", int64(defaultTTL))),
 		},
 	}
 	return []*model.ResourceType{certificate, zone, by(record, "zone_id", "record_name", "record_type")}

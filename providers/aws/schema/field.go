@@ -96,23 +96,3 @@ func region() model.Field {
 func regional() []model.Field { return append(global(), region()) }
 
 func tagged() []model.Field { return append(globalTagged(), region()) }
-
-// given reports whether a field is set to something: a handle counts, an empty list
-// does not.
-func given(v model.Value) bool {
-	if list, ok := v.([]any); ok {
-		return len(list) > 0
-	}
-	return v != nil
-}
-
-// count is how many of the fields are given.
-func count(fields map[string]model.Value, names ...string) int {
-	n := 0
-	for _, name := range names {
-		if given(fields[name]) {
-			n++
-		}
-	}
-	return n
-}

@@ -36,6 +36,6 @@ var route = &model.NestedType{
 	},
 	Rules: []model.Rule{{
 		Fields: []string{"gateway_id", "nat_gateway_id"}, Must: "give exactly 1 of gateway_id and nat_gateway_id",
-		Holds: func(f map[string]model.Value) bool { return count(f, "gateway_id", "nat_gateway_id") == 1 },
+		Require: exactlyOne(given("gateway_id"), given("nat_gateway_id")),
 	}},
 }

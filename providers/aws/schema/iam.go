@@ -14,9 +14,7 @@ func identity() []*model.ResourceType {
 	})
 	role.Rules = []model.Rule{{
 		Fields: []string{"assumed_by", "assume_role_policy"}, Must: "give exactly 1 of assumed_by and assume_role_policy",
-		Holds: func(f map[string]model.Value) bool {
-			return (f["assumed_by"] != nil) != (f["assume_role_policy"] != nil)
-		},
+		Require: exactlyOne(notNull("assumed_by"), notNull("assume_role_policy")),
 	}}
 	role.Constants = actions("iam", "PassRole", "GetRole", "TagRole")
 

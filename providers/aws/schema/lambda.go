@@ -25,11 +25,11 @@ func compute() []*model.ResourceType {
 	function.Rules = []model.Rule{
 		{
 			Fields: []string{"code_path", "s3_bucket"}, Must: "have 1 package: give code_path, or s3_bucket with s3_key",
-			Holds: func(f map[string]model.Value) bool { return count(f, "code_path", "s3_bucket") == 1 },
+			Require: exactlyOne(given("code_path"), given("s3_bucket")),
 		},
 		{
 			Fields: []string{"s3_bucket", "s3_key"}, Must: "give s3_key with s3_bucket",
-			Holds: func(f map[string]model.Value) bool { return !given(f["s3_bucket"]) || given(f["s3_key"]) },
+			Require: implies(given("s3_bucket"), given("s3_key")),
 		},
 	}
 	function.Constants = actions("lambda", "InvokeFunction", "GetFunction")

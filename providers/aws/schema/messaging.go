@@ -2,8 +2,6 @@ package schema
 
 import (
 	"fmt"
-	"strings"
-	"unicode/utf8"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
@@ -29,30 +27,23 @@ func messaging() []*model.ResourceType {
 		computed("url", text, "URL."),
 		computed("arn", text, "ARN."),
 	})
+	suffixed := passes("queue_name", model.Check{Kind: model.CheckSuffix, Text: fifoSuffix})
+	standard := allOf(known("fifo"), equals("fifo", false)) // while fifo is a handle, it counts as set
 	queue.Rules = []model.Rule{
 		{
 			Fields: []string{"queue_name", "fifo"}, Must: "set fifo for a name that ends in " + fifoSuffix,
-			Holds: func(f map[string]model.Value) bool {
-				name, _ := f["queue_name"].(string)
-				return f["fifo"] != false || !strings.HasSuffix(name, fifoSuffix)
-			},
+			Require: implies(suffixed, equals("fifo", true)),
 		},
 		{
 			Fields: []string{"queue_name", "fifo"}, Must: fmt.Sprintf("make a name of at most %d characters, %s included", maxQueueName, fifoSuffix),
-			Holds: func(f map[string]model.Value) bool {
-				name, _ := f["queue_name"].(string)
-				if f["fifo"] != false && !strings.HasSuffix(name, fifoSuffix) {
-					name += fifoSuffix
-				}
-				return utf8.RuneCountInString(name) <= maxQueueName
-			},
+			Require: anyOf(
+				passes("queue_name", atMost(float64(maxQueueName-len(fifoSuffix)))),
+				allOf(passes("queue_name", atMost(maxQueueName)), anyOf(suffixed, standard)),
+			),
 		},
 		{
 			Fields: []string{"dead_letter_target_arn", "max_receive_count"}, Must: "have a max_receive_count of at least 1 with a dead-letter queue",
-			Holds: func(f map[string]model.Value) bool {
-				receives, known := f["max_receive_count"].(int64)
-				return !given(f["dead_letter_target_arn"]) || !known || receives >= 1
-			},
+			Require: implies(given("dead_letter_target_arn"), passes("max_receive_count", model.Check{Kind: model.CheckRange, Min: new(1.0)})),
 		},
 	}
 	queue.Constants = actions("sqs", "SendMessage", "ReceiveMessage", "DeleteMessage", "GetQueueUrl", "GetQueueAttributes", "PurgeQueue")

@@ -47,17 +47,12 @@ var securityRule = &model.NestedType{
 	Rules: []model.Rule{
 		{
 			Fields: []string{"protocol", "from_port", "to_port"}, Must: "give from_port and to_port, unless protocol is '" + allProtocols + "'",
-			Holds: func(f map[string]model.Value) bool {
-				protocol, known := f["protocol"].(string)
-				return !known || protocol == allProtocols || count(f, "from_port", "to_port") == 2
-			},
+			Require: anyOf(equals("protocol", allProtocols), allOf(given("from_port"), given("to_port"))),
 		},
 		{
-			Fields: []string{"cidr_blocks", "ipv6_cidr_blocks", "source_security_group_id"},
-			Must:   "give at least 1 of cidr_blocks, ipv6_cidr_blocks and source_security_group_id",
-			Holds: func(f map[string]model.Value) bool {
-				return count(f, "cidr_blocks", "ipv6_cidr_blocks", "source_security_group_id") > 0
-			},
+			Fields:  []string{"cidr_blocks", "ipv6_cidr_blocks", "source_security_group_id"},
+			Must:    "give at least 1 of cidr_blocks, ipv6_cidr_blocks and source_security_group_id",
+			Require: anyOf(given("cidr_blocks"), given("ipv6_cidr_blocks"), given("source_security_group_id")),
 		},
 	},
 }

@@ -1,23 +1,21 @@
-package schema
+package model
 
 import (
 	"strings"
 	"testing"
-
-	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
 func TestChecks(t *testing.T) {
 	longest := strings.Repeat("a", maxLabel)
 	for _, group := range []struct {
 		name  string
-		check model.Check
+		check Check
 		cases []struct {
 			value, reason string
 			good          bool
 		}
 	}{
-		{"dotted domain", dottedDomain(), []struct {
+		{"dotted domain", Check{Kind: CheckDomain}, []struct {
 			value, reason string
 			good          bool
 		}{
@@ -40,7 +38,7 @@ func TestChecks(t *testing.T) {
 			{"a.tést", "a letter beyond ASCII", false},
 			{"", "nothing", false},
 		}},
-		{"ipv4 cidr", ipv4CIDR(), []struct {
+		{"ipv4 cidr", Check{Kind: CheckIPv4CIDR}, []struct {
 			value, reason string
 			good          bool
 		}{
@@ -59,7 +57,7 @@ func TestChecks(t *testing.T) {
 			{"10.0.0.0/16\n", "a line end behind", false},
 			{"١0.0.0.0/16", "a digit beyond ASCII", false},
 		}},
-		{"length", length(3, 5), []struct {
+		{"length", Check{Kind: CheckLength, Min: new(3.0), Max: new(5.0)}, []struct {
 			value, reason string
 			good          bool
 		}{

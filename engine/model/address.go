@@ -1,0 +1,64 @@
+package model
+
+import (
+	"path/filepath"
+	"strings"
+)
+
+// Address declares the inputs that alone locate an object, so that two nodes with the same
+// address would overwrite each other.
+type Address struct {
+	Kind   AddressKind `json:"kind"`
+	Fields []string    `json:"fields"`
+	// Roots, of AddressPath, are the absolute names of the folder that relative paths start
+	// from. It has several if a link leads to it.
+	Roots []string `json:"roots,omitzero"`
+}
+
+// AddressKind says when two addresses are the same.
+type AddressKind string
+
+const (
+	AddressExact AddressKind = "exact" // all Fields have the same values
+	AddressPath  AddressKind = "path"  // the one field is a path to the same file
+)
+
+// Of is the address of the object that inputs describe; false while one of its fields is
+// missing or holds a handle.
+func (a *Address) Of(inputs map[string]any) (string, bool) {
+	if a.Kind == AddressPath {
+		path, known := inputs[a.Fields[0]].(string)
+		if !known {
+			return "", false
+		}
+		if rel, inside := PathWithin(a.Roots, path); inside {
+			return rel, true
+		}
+		return filepath.ToSlash(filepath.Clean(path)), true
+	}
+	parts := make([]string, len(a.Fields))
+	for i, name := range a.Fields {
+		v, present := inputs[name]
+		if !present || HasHandle(v) {
+			return "", false
+		}
+		parts[i] = Repr(v)
+	}
+	return strings.Join(parts, " "), true
+}
+
+// PathWithin makes a path relative to the first of the absolute roots that contains it, clean
+// and with slashes; false if none does. It does not look at the file system.
+func PathWithin(roots []string, path string) (rel string, inside bool) {
+	for _, root := range roots {
+		full := path
+		if !filepath.IsAbs(path) {
+			full = filepath.Join(root, path)
+		}
+		rel, err := filepath.Rel(root, full)
+		if err == nil && filepath.IsLocal(rel) {
+			return filepath.ToSlash(rel), true
+		}
+	}
+	return "", false
+}
