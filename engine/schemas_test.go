@@ -162,6 +162,7 @@ from atlantide.providers.aws.components import SgRule as Rule
 from atlantide.providers.aws.policy import allow as permit
 from atlantide.core import output
 s = allow("a:B", "a:C", on=[r], principal={"AWS": r}, sid="S", condition={"k": 1})
+deny(r, on=r, principal=r, sid=r, condition=r)
 output("keys", [list(s), list(deny("x", on="*"))])
 output("statement", s)
 output("document", policy_document([s]))
@@ -174,6 +175,9 @@ output("egress", [g.egress[0].protocol, g.egress == [ALLOW_ALL_EGRESS], ALLOW_AL
 `)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if len(c.Warnings) > 0 {
+		t.Errorf("helpers that pass handles on warn: %v", c.Warnings)
 	}
 	ref := model.Reference{NodeID: "default:local.File:x", Output: "checksum"}.Marker()
 	statement := map[string]any{

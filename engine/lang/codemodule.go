@@ -16,8 +16,8 @@ import (
 )
 
 // codeModule is a module in the component dialect (lang.md 13.3a): a file below a
-// component's folder in the source tree, or a built-in component of a provider. It is
-// evaluated once, when something imports it.
+// component's folder in the source tree, or source in a provider's schema. It is
+// evaluated once, when it is first needed.
 type codeModule struct {
 	path  string // dotted
 	tree  string // dotted path of the whole component, or of the provider's module
@@ -25,6 +25,8 @@ type codeModule struct {
 	file  string // in errors
 	lines []string
 	names starlark.StringDict // nil until it has been evaluated
+
+	ofSchema bool // may import from schemaModule
 }
 
 // codeModules are those that were imported, and those that are being imported.
@@ -239,22 +241,22 @@ func (m *codeModule) absolute(relative string) (string, error) {
 	return at, nil
 }
 
-// builtinComponent is a component that a provider's schema has as source.
-func (ev *evaluation) builtinComponent(t *starlark.Thread, module string, c *model.Component) (starlark.Value, error) {
-	m := ev.code.byFile[c.File]
+// fromSchema is a component or a helper that a provider's schema has as source.
+func (ev *evaluation) fromSchema(t *starlark.Thread, module, file, source, name string) (starlark.Value, error) {
+	m := ev.code.byFile[file]
 	if m == nil {
-		m = &codeModule{path: module, tree: module, pkg: module, file: c.File}
-		if err := payModule(ev.meter, c.Source); err != nil {
+		m = &codeModule{path: module, tree: module, pkg: module, file: file, ofSchema: true}
+		if err := payModule(ev.meter, source); err != nil {
 			return nil, err
 		}
-		if err := ev.evaluateCode(t, m, c.Source); err != nil {
+		if err := ev.evaluateCode(t, m, source); err != nil {
 			return nil, err
 		}
 	}
-	if v := m.names[c.Name]; v != nil {
+	if v := m.names[name]; v != nil {
 		return v, nil
 	}
-	return nil, componentErrorf("%s declares no '%s'", c.File, c.Name)
+	return nil, componentErrorf("%s declares no '%s'", file, name)
 }
 
 // evaluateCode runs a module to its end, in the thread of what imports it.

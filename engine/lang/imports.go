@@ -101,6 +101,11 @@ func (ev *evaluation) importName(t *starlark.Thread, in *codeModule, path, name 
 	if strings.HasPrefix(path, componentsPackage+".") {
 		return ev.importCode(t, in, path, name)
 	}
+	if in != nil && in.ofSchema && path == schemaModule {
+		if fn := ev.schemaFunction(name); fn != nil {
+			return fn, nil
+		}
+	}
 	m := ev.moduleAt(path)
 	if m == nil {
 		return nil, ev.noModule(path, name)
@@ -109,7 +114,7 @@ func (ev *evaluation) importName(t *starlark.Thread, in *codeModule, path, name 
 		return v, nil
 	}
 	if i := slices.IndexFunc(m.components, func(c model.Component) bool { return c.Name == name }); i >= 0 {
-		return ev.builtinComponent(t, m.path, &m.components[i])
+		return ev.fromSchema(t, m.path, m.components[i].File, m.components[i].Source, name)
 	}
 	switch {
 	case ev.isPackage(path + "." + name):

@@ -1,12 +1,10 @@
 package lang
 
 import (
-	"errors"
 	"maps"
 
 	"go.starlark.net/starlark"
 
-	"github.com/atlantide-org/atlantide-operator/engine/lang/py"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
@@ -86,107 +84,7 @@ func (ev *evaluation) constant(c *model.Constant) starlark.Value {
 func (ev *evaluation) addHelpers(d starlark.StringDict, p *model.ProviderSchema, sub string) {
 	for i := range p.Helpers {
 		if h := &p.Helpers[i]; h.Module == sub {
-			d[h.Name] = py.NewNative(h.Name, func(t *starlark.Thread, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
-				return ev.callHelper(t, h, args, kwargs)
-			})
+			d[h.Name] = ev.helper(p.Module, h)
 		}
 	}
-}
-
-func (ev *evaluation) callHelper(t *starlark.Thread, h *model.Helper, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
-	call := model.HelperCall{Args: map[string]any{}, JSON: func(v any) (string, error) { return ev.toJSON(t, v) }}
-	params := h.Params
-	if h.Rest != "" {
-		params = append([]string{"*"}, params...)
-		for _, v := range args {
-			call.Rest = append(call.Rest, toHelper(v))
-		}
-		args = nil
-	}
-	bound, err := py.BindArgs(h.Name, params, args, kwargs)
-	if err != nil {
-		return nil, err
-	}
-	for i, v := range bound {
-		if v != nil {
-			call.Args[paramName(h.Params[i])] = toHelper(v)
-		}
-	}
-	result, err := h.Call(call)
-	var python *py.Error
-	var typed *model.Error
-	switch {
-	case err == nil:
-		return fromHelper(t, result)
-	case errors.As(err, &python), errors.As(err, &typed):
-		return nil, err // of the language: what JSON gave
-	}
-	return nil, py.ValueErrorf("%s() %v", h.Name, err)
-}
-
-func paramName(param string) string {
-	if last := len(param) - 1; last >= 0 && param[last] == '?' {
-		return param[:last]
-	}
-	return param
-}
-
-// toHelper opens what a helper may look into.
-func toHelper(v starlark.Value) any {
-	switch v := v.(type) {
-	case starlark.NoneType:
-		return nil
-	case starlark.String:
-		return string(v)
-	}
-	return v
-}
-
-// fromHelper is the value of a helper's result. The helper's own containers are paid
-// for; opaque values are the config's and were.
-func fromHelper(t *starlark.Thread, v any) (starlark.Value, error) {
-	switch v := v.(type) {
-	case starlark.Value:
-		return v, nil
-	case string:
-		return starlark.String(v), payText(t, len(v))
-	case []any:
-		if err := py.MeterOf(t).Alloc(valueBytes * int64(len(v))); err != nil {
-			return nil, err
-		}
-		items := make([]starlark.Value, len(v))
-		for i := range v {
-			item, err := fromHelper(t, v[i])
-			if err != nil {
-				return nil, err
-			}
-			items[i] = item
-		}
-		return starlark.NewList(items), nil
-	case model.Object:
-		if err := py.MeterOf(t).Alloc(2 * valueBytes * int64(len(v))); err != nil {
-			return nil, err
-		}
-		d := starlark.NewDict(len(v))
-		for _, m := range v {
-			item, err := fromHelper(t, m.Value)
-			if err != nil {
-				return nil, err
-			}
-			_ = d.SetKey(starlark.String(m.Key), item) // a new dict takes any text as key
-		}
-		return d, nil
-	}
-	return starlark.None, nil
-}
-
-func payText(t *starlark.Thread, n int) error { return py.MeterOf(t).Alloc(int64(n)) }
-
-func (ev *evaluation) toJSON(t *starlark.Thread, v any) (string, error) {
-	value, err := fromHelper(t, v)
-	if err != nil {
-		return "", err
-	}
-	encoded, err := py.Call(t, ev.builtins["to_json"], starlark.Tuple{value}, nil)
-	return text(encoded), err
 }

@@ -3,7 +3,6 @@ package lang
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
 
@@ -54,19 +53,10 @@ func shopSchemas(t *testing.T) *model.Schemas {
 			{Name: "Place", Members: []model.Constant{{Name: "Here", Value: "here"}}},
 		},
 		Helpers: []model.Helper{
-			{Name: "pair", Params: []string{"left", "right?"}, Call: func(c model.HelperCall) (any, error) {
-				_, given := c.Args["right"]
-				return model.Object{{Key: "z", Value: c.Args["left"]}, {Key: "a", Value: []any{c.Args["right"], fmt.Sprint(given)}}}, nil
-			}},
-			{Name: "count", Rest: "things", Params: []string{"unit"}, Call: func(c model.HelperCall) (any, error) {
-				if len(c.Rest) == 0 {
-					return nil, errors.New("counts nothing")
-				}
-				return fmt.Sprintf("%d %s", len(c.Rest), c.Args["unit"]), nil
-			}},
-			{Name: "encoded", Params: []string{"v"}, Module: "text", Call: func(c model.HelperCall) (any, error) {
-				return c.JSON(model.Object{{Key: "v", Value: c.Args["v"]}})
-			}},
+			{Name: "pair", Params: []string{"left", "right?"}, File: "shop.py", Source: shopSource},
+			{Name: "count", Rest: "things", Params: []string{"unit"}, File: "shop.py", Source: shopSource},
+			{Name: "encoded", Params: []string{"v"}, Module: "text", File: "shop.py", Source: shopSource},
+			{Name: "escaped", Params: []string{"v"}, Module: "text", File: "shop.py", Source: shopSource},
 		},
 	})
 	if err != nil {
@@ -75,9 +65,22 @@ func shopSchemas(t *testing.T) *model.Schemas {
 	return schemas
 }
 
+const shopSource = `from atlantide.core.schema import ascii_json, fail, holds_handle
+def pair(left, right):
+    return {"z": left, "a": [right, to_json(right is not None)]}
+def count(things, unit):
+    if not things:
+        fail("count() counts nothing")
+    return f"{len(things)} {unit}"
+def encoded(v):
+    return to_json({"v": v})
+def escaped(v):
+    return None if holds_handle(v) else ascii_json(v)
+`
+
 const shop = `from atlantide.core import output
 from atlantide.providers.shop import LIMIT, WHOLE, Part, Place, Thing, count, pair
-from atlantide.providers.shop.text import encoded
+from atlantide.providers.shop.text import encoded, escaped
 x = Thing("x", code="x").out
 `
 
@@ -99,10 +102,11 @@ func TestProviderExports(t *testing.T) {
 		{"a default holds structured values", "[p.high for p in Thing('d', code='d').parts]", []any{int64(9)}},
 		{"a helper passes values on as they are", "pair(left=[x, None], right={'k': x})",
 			map[string]any{"z": []any{x, nil}, "a": []any{map[string]any{"k": x}, "true"}}},
-		{"what is left out is missing", "pair(None)", map[string]any{"z": nil, "a": []any{nil, "false"}}},
+		{"what is left out is None", "pair(None)", map[string]any{"z": nil, "a": []any{nil, "false"}}},
 		{"its keys keep their order", "list(pair(1))", []any{"z", "a"}},
 		{"the same object comes back", "[(lambda l: pair(l)['z'] is l)([1])]", []any{true}},
 		{"a helper takes any number", "count(1, x, *[3, 4], unit='things')", "4 things"},
+		{"its source can escape JSON and see handles", "[escaped('é🚀'), escaped([x])]", []any{`"\u00e9\ud83d\ude80"`, nil}},
 		{"a submodule exports more", "encoded([1, 'é', None])", `{"v":[1,"é",null]}`},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
@@ -141,6 +145,7 @@ func TestProviderConstraints(t *testing.T) {
 		{"what is given is not read", "Thing('a', code='a', path='src', digest='')", nil},
 		{"nothing to read", "Thing('a', code='a', path=None)", nil},
 		{"a helper's own error is a ValueError", "count(unit='x')", []string{"ValueError: count() counts nothing"}},
+		{"a config cannot import what a helper can", "from atlantide.core.schema import fail", []string{"'fail'", "no such name"}},
 		{"the rest makes keyword-only parameters", "count(1)", []string{"TypeError", "'unit'"}},
 		{"an error of the language stays one", "encoded(x)", []string{"Ref"}},
 		{"a resource has the constants of its class", "Thing('a', code=Thing('b', code='b').Verb.Buy[:3])", nil},
@@ -159,7 +164,7 @@ func TestProviderConstraints(t *testing.T) {
 				return
 			}
 			var e *model.Error
-			if !errors.As(err, &e) || e.Kind != model.LanguageError || e.Line != strings.Count(shop, "\n")+1 {
+			if !errors.As(err, &e) || e.Kind != model.LanguageError || e.Note != "" || e.Line != strings.Count(shop, "\n")+1 {
 				t.Fatalf("error %v, want a LanguageError there", err)
 			}
 			for _, s := range c.says {

@@ -11,9 +11,8 @@ type Constant struct {
 	Members []Constant
 }
 
-// Helper is a pure function that configs import from a provider's module. It sees no
-// more of its arguments than it has to: None is nil and a text is a string; anything
-// else, a handle as well as a list, is opaque, and may be put into the result as it is.
+// Helper is a function that configs import from a provider's module. Its signature is
+// declared here, because the language has no *args, and its body is Atlas-lang source.
 type Helper struct {
 	Name string
 	// Rest names the positional arguments that are taken in any number. The helper's
@@ -24,18 +23,10 @@ type Helper struct {
 	// Module, when set, is the only submodule ("policy") that exports the helper.
 	Module string
 	Doc    string
-	// Call makes the result out of nil, strings, []any, Objects and opaque values. A
-	// plain error is a ValueError of the config; its text follows "{Name}() ".
-	Call func(HelperCall) (any, error)
-}
-
-// HelperCall is one call of a helper.
-type HelperCall struct {
-	Rest []any
-	Args map[string]any // by parameter, without "?"; one that was left out is missing
-	// JSON is the language's to_json of anything that a helper may return; a handle
-	// has none.
-	JSON func(v any) (string, error)
+	File   string // what errors call the source; helpers of one file share it
+	// Source, in the component dialect (lang.md 13.3a), defines a function Name. That is called
+	// with the list of Rest, if declared, and then each of Params, None for one left out.
+	Source string
 }
 
 // Component is a class that configs import from a provider's module: Atlas-lang source
@@ -45,13 +36,4 @@ type Component struct {
 	Name   string
 	File   string // what errors call the source
 	Source string
-}
-
-// Object is a map in a helper's result; its keys keep their order.
-type Object []ObjectMember
-
-// ObjectMember is one entry of an Object.
-type ObjectMember struct {
-	Key   string
-	Value any
 }
