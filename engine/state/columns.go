@@ -20,7 +20,7 @@ type Columns struct {
 // reads as it does there; anything else is a StateError that names node and column. The
 // texts are not kept.
 func (c *Columns) Decode(into *Row) error {
-	d := decoder{doc: map[string]any{"id": into.ID}}
+	d := decoder{id: into.ID}
 	into.Outputs, into.Properties = d.object("outputs", c.Outputs), d.object("properties", c.Properties)
 	into.Dependencies, into.DependsOn = d.list("dependencies", c.Dependencies), d.list("depends_on", c.DependsOn)
 	into.SecretDigests, into.RefDigests = d.digests("secret_digests", c.SecretDigests), d.digests("ref_digests", c.RefDigests)
@@ -28,34 +28,42 @@ func (c *Columns) Decode(into *Row) error {
 	return d.err
 }
 
+// Encode sets the texts to those of a row, reusing their memory.
+func (c *Columns) Encode(r *Row) (err error) {
+	c.Dependencies, c.DependsOn = appendList(c.Dependencies[:0], r.Dependencies), appendList(c.DependsOn[:0], r.DependsOn)
+	c.SecretDigests, c.RefDigests = appendDigests(c.SecretDigests[:0], r.SecretDigests), appendDigests(c.RefDigests[:0], r.RefDigests)
+	c.RefreshedOutputs = appendList(c.RefreshedOutputs[:0], r.RefreshedOutputs)
+	if c.Outputs, err = model.AppendJSON(c.Outputs[:0], r.Outputs); err != nil {
+		return err
+	}
+	c.Properties, err = model.AppendJSON(c.Properties[:0], r.Properties)
+	return err
+}
+
 func (d *decoder) object(key string, text []byte) map[string]any {
-	d.read(key, text)
-	return pick[map[string]any](d, key)
+	return as[map[string]any](d, key, d.parse(key, text))
 }
 
 func (d *decoder) list(key string, text []byte) []string {
 	if string(text) == "[]" {
 		return nil
 	}
-	d.read(key, text)
-	return d.texts(key)
+	return d.asTexts(key, d.parse(key, text))
 }
 
 func (d *decoder) digests(key string, text []byte) map[string]string {
 	if string(text) == "{}" {
 		return nil
 	}
-	d.read(key, text)
-	return d.textMap(key)
+	return d.asTextMap(key, d.parse(key, text))
 }
 
-// read puts what a text says into the document.
-func (d *decoder) read(key string, text []byte) {
+func (d *decoder) parse(key string, text []byte) any {
 	value, err := model.DecodeJSON(text)
 	if err != nil {
 		d.fail(key)
 	}
-	d.doc[key] = value
+	return value
 }
 
 // AppendJSON writes Document as model.EncodeJSON does, without making it first.
@@ -117,23 +125,12 @@ func (w *writer) truth(name string, b bool) {
 
 func (w *writer) list(name string, texts []string) {
 	w.key(name)
-	w.out = append(w.out, '[')
-	for i, s := range texts {
-		if i > 0 {
-			w.out = append(w.out, ',')
-		}
-		w.out = model.AppendText(w.out, s)
-	}
-	w.out = append(w.out, ']')
+	w.out = appendList(w.out, texts)
 }
 
 func (w *writer) digests(name string, m map[string]string) {
 	w.key(name)
-	w.out = append(w.out, '{')
-	for _, key := range slices.Sorted(maps.Keys(m)) {
-		w.text(key, m[key])
-	}
-	w.out = append(w.out, '}')
+	w.out = appendDigests(w.out, m)
 }
 
 func (w *writer) object(name string, m map[string]any) {
@@ -144,4 +141,26 @@ func (w *writer) object(name string, m map[string]any) {
 		return
 	}
 	w.out = out
+}
+
+func appendList(dst []byte, texts []string) []byte {
+	dst = append(dst, '[')
+	for i, s := range texts {
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		dst = model.AppendText(dst, s)
+	}
+	return append(dst, ']')
+}
+
+func appendDigests(dst []byte, m map[string]string) []byte {
+	if len(m) == 0 {
+		return append(dst, "{}"...)
+	}
+	w := writer{out: append(dst, '{')}
+	for _, key := range slices.Sorted(maps.Keys(m)) {
+		w.text(key, m[key])
+	}
+	return append(w.out, '}')
 }

@@ -42,6 +42,10 @@ func TestLawColumnsAreTheDocument(t *testing.T) {
 			rt.Fatalf("%v\n%s, not\n%s", err, got, want)
 		}
 		columns := columnsOf(rt, row)
+		encoded := columnsOf(rt, statetest.DrawRow(rt, "s:local.File:before"))
+		if err := encoded.Encode(row); err != nil || !cmp.Equal(columns, encoded) {
+			rt.Fatalf("%v\n%s, not\n%s", err, encoded, columns)
+		}
 		read := *row
 		read.Outputs, read.Properties, read.Dependencies, read.DependsOn = nil, nil, nil, nil
 		read.SecretDigests, read.RefDigests, read.RefreshedOutputs = nil, nil, nil

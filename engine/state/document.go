@@ -30,7 +30,7 @@ func (r *Row) Document() map[string]any {
 // value, one that is unknown is left out; one of another type is a StateError that names
 // node and key.
 func RowFromDocument(doc map[string]any) (*Row, error) {
-	d := decoder{doc: doc}
+	d := decoder{id: fmt.Sprint(doc["id"]), doc: doc}
 	r := &Row{
 		ID: d.text("id"), Type: d.text("type"), Kind: d.text("kind"), Environment: d.text("environment"), Provider: d.text("provider"),
 		ProviderVersion: d.text("provider_version"), InputHash: d.text("input_hash"),
@@ -72,6 +72,7 @@ func NewSnapshot() *Snapshot {
 
 // decoder takes typed values out of a document and keeps the first surprise.
 type decoder struct {
+	id  string // of the node, for errors
 	doc map[string]any
 	err error
 }
@@ -79,12 +80,14 @@ type decoder struct {
 func (d *decoder) fail(key string) {
 	if d.err == nil {
 		d.err = model.Errorf(model.StateError, model.ClassUnknown,
-			"the record of node %+.80q has a '%s' that cannot be read: restore it from a backup", fmt.Sprint(d.doc["id"]), key)
+			"the record of node %+.80q has a '%s' that cannot be read: restore it from a backup", d.id, key)
 	}
 }
 
-func pick[T any](d *decoder, key string) (zero T) {
-	v := d.doc[key]
+func pick[T any](d *decoder, key string) T { return as[T](d, key, d.doc[key]) }
+
+// as checks the type of v, which is the value of key.
+func as[T any](d *decoder, key string, v any) (zero T) {
 	if v == nil {
 		return zero
 	}
@@ -97,9 +100,11 @@ func pick[T any](d *decoder, key string) (zero T) {
 
 func (d *decoder) text(key string) string { return pick[string](d, key) }
 
-func (d *decoder) texts(key string) []string {
+func (d *decoder) texts(key string) []string { return d.asTexts(key, d.doc[key]) }
+
+func (d *decoder) asTexts(key string, list any) []string {
 	var out []string
-	for _, item := range pick[[]any](d, key) {
+	for _, item := range as[[]any](d, key, list) {
 		s, ok := item.(string)
 		if !ok {
 			d.fail(key)
@@ -109,8 +114,10 @@ func (d *decoder) texts(key string) []string {
 	return out
 }
 
-func (d *decoder) textMap(key string) map[string]string {
-	in := pick[map[string]any](d, key)
+func (d *decoder) textMap(key string) map[string]string { return d.asTextMap(key, d.doc[key]) }
+
+func (d *decoder) asTextMap(key string, object any) map[string]string {
+	in := as[map[string]any](d, key, object)
 	if len(in) == 0 {
 		return nil
 	}

@@ -18,22 +18,43 @@ func (s *Store) Commit(ctx context.Context, partition string, fence model.Fence,
 	return s.group.Commit(ctx, partition, fence, batch)
 }
 
-// commit writes the batch in one transaction, whose first statement is the fence (LS-13).
+// commit writes the batch in one transaction, which checks the fence first (LS-13).
 func (s *Store) commit(ctx context.Context, partition string, fence model.Fence, batch state.Batch) error {
 	write := func(ctx context.Context) error {
-		return s.write(ctx, func(ctx context.Context, tx *sql.Tx) error {
-			done, err := changed(tx.ExecContext(ctx, "update partitions set serial = serial + 1 where id = $1 and epoch = $2 and holder = $3 and holder <> '' and deleted_at is null",
-				partition, fence.Epoch, fence.Holder))
-			if err != nil {
+		db, err := s.openWritable()
+		if err != nil {
+			return err
+		}
+		prepared, err := s.statements(ctx, db)
+		if err != nil {
+			return err
+		}
+		return s.writeTx(ctx, db, func(tx *sql.Tx) error {
+			e := prepared.in(tx)
+			if err := s.advance(ctx, e, partition, fence); err != nil {
 				return err
 			}
-			if !done {
-				return s.refusal(ctx, tx, partition, fence)
-			}
-			return s.put(ctx, tx, partition, fence.Epoch, batch)
+			return s.put(ctx, e, partition, fence.Epoch, batch)
 		})
 	}
 	return s.do(ctx, "write partition "+partition, write, func(ctx context.Context) error { return s.convert(ctx, partition, fence) })
+}
+
+// advance moves the serial, unless the fence is stale or a newer release has migrated the file
+// since the last commit (ST-16).
+func (s *Store) advance(ctx context.Context, e *execution, partition string, fence model.Fence) error {
+	var version int64
+	if err := e.statement(ctx, selectVersion).QueryRowContext(ctx).Scan(&version); err != nil {
+		return err
+	}
+	if err := migrate(ctx, e.tx, version, s.options.Now()); err != nil {
+		return err
+	}
+	done, err := changed(e.statement(ctx, advanceSerial).ExecContext(ctx, partition, fence.Epoch, fence.Holder))
+	if err == nil && !done {
+		err = s.refusal(ctx, e.tx, partition, fence)
+	}
+	return err
 }
 
 // CheckFence implements state.Writer.
@@ -85,95 +106,44 @@ func changed(result sql.Result, err error) (bool, error) {
 }
 
 // put does what the batch says. Keys that are both removed and put are put.
-func (s *Store) put(ctx context.Context, tx *sql.Tx, partition string, epoch int64, b state.Batch) error {
-	each := statements{ctx: ctx, tx: tx}
+func (s *Store) put(ctx context.Context, e *execution, partition string, epoch int64, b state.Batch) error {
 	for _, id := range b.DeleteRows {
-		each.exec("delete from nodes where partition_id = $1 and id = $2", partition, id)
+		e.exec(ctx, deleteRow, partition, id)
 	}
+	var c state.Columns
 	for _, r := range b.PutRows {
-		each.exec(putRow, s.rowValues(&each, partition, epoch, r)...)
+		if err := c.Encode(r); err != nil {
+			return err
+		}
+		e.exec(ctx, putRow, partition, r.ID, r.Type, r.Kind, r.Environment, r.Provider, r.ProviderVersion, r.InputHash,
+			string(c.Outputs), string(c.Properties), string(c.Dependencies), string(c.DependsOn), r.PreventDestroy, r.CreateBeforeDestroy, r.Status,
+			string(c.SecretDigests), string(c.RefDigests), string(c.RefreshedOutputs), r.RowUID, r.Attempt, s.updatedAt(r), epoch)
 	}
 	for _, id := range b.DeletePending {
-		each.exec("delete from pending_destroys where partition_id = $1 and node_id = $2", partition, id)
+		e.exec(ctx, deletePending, partition, id)
 	}
 	for _, p := range b.PutPending {
-		each.exec("insert or replace into pending_destroys (partition_id, node_id, row, mode) values ($1, $2, $3, $4)",
-			partition, p.NodeID, each.json(p.Row.Document()), p.Mode)
+		e.exec(ctx, putPending, partition, p.NodeID, e.text(p.Row.AppendJSON(nil)), p.Mode)
 	}
 	for _, key := range b.RemoveOutputs {
-		each.exec("delete from outputs where partition_id = $1 and key = $2", partition, key)
+		e.exec(ctx, deleteOutput, partition, key)
 	}
 	for _, key := range slices.Sorted(maps.Keys(b.SetOutputs)) {
 		o := b.SetOutputs[key]
-		each.exec("insert or replace into outputs (partition_id, key, value, sensitive, source_nodes) values ($1, $2, $3, $4, $5)",
-			partition, key, each.json(o.Value), o.Sensitive, each.list(o.SourceNodes))
+		sources, err := model.NormalizeJSON(o.SourceNodes)
+		if err != nil {
+			return err
+		}
+		e.exec(ctx, putOutput, partition, key, e.text(model.EncodeJSON(o.Value)), o.Sensitive, e.text(model.EncodeJSON(sources)))
 	}
-	return each.close()
+	return e.err
 }
 
-const putRow = `insert or replace into nodes (partition_id, id, type, kind, environment, provider, provider_version, input_hash, outputs, properties,
-	dependencies, depends_on, prevent_destroy, create_before_destroy, status, secret_digests, ref_digests, refreshed_outputs, row_uid,
-	attempt, updated_at, epoch) values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, $22)`
-
-func (s *Store) rowValues(each *statements, partition string, epoch int64, r *state.Row) []any {
-	doc := r.Document()
+// updatedAt is the time of a row to the microsecond, as the shared store keeps it.
+func (s *Store) updatedAt(r *state.Row) string {
 	at := r.UpdatedAt
 	if at.IsZero() {
 		at = s.options.Now()
 	}
-	// To the microsecond, as the shared store keeps it.
-	at = at.Round(time.Microsecond)
-	return []any{partition, r.ID, r.Type, r.Kind, r.Environment, r.Provider, r.ProviderVersion, r.InputHash, each.json(doc["outputs"]), each.json(doc["properties"]),
-		each.json(doc["dependencies"]), each.json(doc["depends_on"]), r.PreventDestroy, r.CreateBeforeDestroy, r.Status, each.json(doc["secret_digests"]),
-		each.json(doc["ref_digests"]), each.json(doc["refreshed_outputs"]), r.RowUID, r.Attempt, timeText(at), epoch}
-}
-
-// statements prepares each text once and keeps the first error.
-type statements struct {
-	ctx      context.Context
-	tx       *sql.Tx
-	prepared map[string]*sql.Stmt
-	err      error
-}
-
-func (p *statements) exec(query string, args ...any) {
-	if p.err != nil {
-		return
-	}
-	stmt := p.prepared[query]
-	if stmt == nil {
-		if stmt, p.err = p.tx.PrepareContext(p.ctx, query); p.err != nil {
-			return
-		}
-		if p.prepared == nil {
-			p.prepared = map[string]*sql.Stmt{}
-		}
-		p.prepared[query] = stmt
-	}
-	_, p.err = stmt.ExecContext(p.ctx, args...)
-}
-
-func (p *statements) json(v any) string {
-	data, err := model.EncodeJSON(v)
-	if p.err == nil {
-		p.err = err
-	}
-	return string(data)
-}
-
-func (p *statements) list(texts []string) string {
-	v, err := model.NormalizeJSON(texts)
-	if p.err == nil {
-		p.err = err
-	}
-	return p.json(v)
-}
-
-func (p *statements) close() error {
-	for _, stmt := range p.prepared {
-		if err := stmt.Close(); p.err == nil {
-			p.err = err
-		}
-	}
-	return p.err
+	return timeText(at.Round(time.Microsecond))
 }

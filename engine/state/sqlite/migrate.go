@@ -36,7 +36,7 @@ func schemaVersion(ctx context.Context, tx *sql.Tx) (version int64, err error) {
 	if err := tx.QueryRowContext(ctx, "select exists (select 1 from sqlite_master where type = 'table' and name = 'schema_migrations')").Scan(&present); err != nil || !present {
 		return 0, err
 	}
-	err = tx.QueryRowContext(ctx, "select coalesce(max(version), 0) from schema_migrations").Scan(&version)
+	err = tx.QueryRowContext(ctx, selectVersion).Scan(&version)
 	return version, err
 }
 

@@ -118,5 +118,9 @@ func (s *Store) rebuild(ctx context.Context, c conn, partition string, fence mod
 		now.Add(holds[0].Remaining).UnixMicro(), content.Serial, timeText(now)); err != nil {
 		return err
 	}
-	return s.put(ctx, c.tx, partition, 0, state.Replacement(state.NewSnapshot(), content))
+	prepared, err := prepare(ctx, c.tx)
+	if err != nil {
+		return err
+	}
+	return s.put(ctx, prepared.in(c.tx), partition, 0, state.Replacement(state.NewSnapshot(), content))
 }

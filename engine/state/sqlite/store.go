@@ -57,7 +57,8 @@ type Store struct {
 	// still reads the file where its folder is read-only; nil until that was needed.
 	still *sql.DB
 	// checked: the tables of the file were seen to be tables.
-	checked bool
+	checked  bool
+	prepared statements // of db; nil before the first commit
 }
 
 var (
@@ -95,7 +96,7 @@ func (s *Store) Close() error {
 			err = errors.Join(err, db.Close())
 		}
 	}
-	s.db, s.still, s.checked = nil, nil, false
+	s.db, s.still, s.checked, s.prepared = nil, nil, false, nil
 	return err
 }
 
@@ -204,32 +205,46 @@ func (s *Store) read(ctx context.Context, body func(ctx context.Context, tx *sql
 // write runs body in the one write transaction that the file has at a time, the tables
 // being up to date.
 func (s *Store) write(ctx context.Context, body func(ctx context.Context, tx *sql.Tx) error) error {
-	db, err := s.open(true)
+	db, err := s.openWritable()
 	if err != nil {
 		return err
 	}
-	if err := s.inPlace(); err != nil {
-		return err
-	}
-	err = s.inTx(ctx, db, nil, func(tx *sql.Tx) error {
-		version, err := schemaVersion(ctx, tx)
-		if err != nil {
-			return err
-		}
-		if version == 0 {
-			if err := s.refuseOlder(ctx, tx); err != nil {
-				return err
-			}
-		}
-		if err := migrate(ctx, tx, version, s.options.Now()); err != nil {
+	return s.writeTx(ctx, db, func(tx *sql.Tx) error {
+		if err := s.upgrade(ctx, tx); err != nil {
 			return err
 		}
 		return body(ctx, tx)
 	})
+}
+
+func (s *Store) openWritable() (*sql.DB, error) {
+	db, err := s.open(true)
+	if err != nil {
+		return nil, err
+	}
+	return db, s.inPlace()
+}
+
+func (s *Store) writeTx(ctx context.Context, db *sql.DB, body func(*sql.Tx) error) error {
+	err := s.transact(ctx, db, nil, body)
 	if err == nil {
 		s.options.Observe()
 	}
 	return err
+}
+
+// upgrade brings the tables up to date; a file of the older form gives errOlderForm.
+func (s *Store) upgrade(ctx context.Context, tx *sql.Tx) error {
+	version, err := schemaVersion(ctx, tx)
+	if err != nil {
+		return err
+	}
+	if version == 0 {
+		if err := s.refuseOlder(ctx, tx); err != nil {
+			return err
+		}
+	}
+	return migrate(ctx, tx, version, s.options.Now())
 }
 
 // writeExisting is write, unless there is no file to write.

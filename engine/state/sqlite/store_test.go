@@ -219,6 +219,9 @@ func TestAnotherProcessWrites(t *testing.T) {
 func TestNewerSchema(t *testing.T) {
 	s := open(t, "")
 	fence := take(t, s, "run")
+	if _, err := s.statements(t.Context(), s.db); err != nil { // as in the middle of a run
+		t.Fatal(err)
+	}
 	execSQL(t, s, "insert into schema_migrations (version, applied_at) values ($1, '')", supportedVersion+1)
 	ctx := t.Context()
 	_, loadErr := s.Load(ctx, partition)
