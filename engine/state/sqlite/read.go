@@ -1,10 +1,12 @@
 package sqlite
 
 import (
+	"bytes"
 	"context"
 	"database/sql"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -74,28 +76,56 @@ func loadRows(ctx context.Context, tx *sql.Tx, partition string, into *state.Sna
 	if version < environmentsVersion {
 		environment = "''"
 	}
-	return conn{tx}.Query(ctx, `select id, type, kind, `+environment+`, provider, provider_version, input_hash, prevent_destroy, create_before_destroy, status, row_uid, attempt, updated_at, epoch,
-		outputs, properties, dependencies, depends_on, secret_digests, ref_digests, refreshed_outputs from nodes where partition_id = $1`, func(scan func(...any) error) error {
+	// The driver takes three locks and allocates twice for every column of every row. So texts
+	// are fetched joined by NUL, which no stored text contains (ST-20).
+	query := `select prevent_destroy, create_before_destroy, epoch,
+		concat_ws(char(0), id, type, kind, ` + environment + `, provider, provider_version, input_hash, status, row_uid, attempt, updated_at),
+		concat_ws(char(0), outputs, properties, dependencies, depends_on, secret_digests, ref_digests, refreshed_outputs)
+		from nodes where partition_id = $1`
+	var texts string
+	var documents sql.RawBytes
+	return conn{tx}.Query(ctx, query, func(scan func(...any) error) error {
 		r := &state.Row{}
-		var c state.Columns
-		var at string
-		fields := []any{&r.ID, &r.Type, &r.Kind, &r.Environment, &r.Provider, &r.ProviderVersion, &r.InputHash, &r.PreventDestroy, &r.CreateBeforeDestroy, &r.Status, &r.RowUID, &r.Attempt, &at, &r.Epoch}
-		for _, column := range []*[]byte{&c.Outputs, &c.Properties, &c.Dependencies, &c.DependsOn, &c.SecretDigests, &c.RefDigests, &c.RefreshedOutputs} {
-			fields = append(fields, (*sql.RawBytes)(column))
-		}
-		if err := scan(fields...); err != nil {
+		if err := scan(&r.PreventDestroy, &r.CreateBeforeDestroy, &r.Epoch, &texts, &documents); err != nil {
 			return err
 		}
-		if at != "" {
-			written, err := time.Parse(time.RFC3339Nano, at)
-			if err != nil {
-				return unreadable(fmt.Sprintf("node %+.80q", r.ID), errors.New("its 'updated_at' is no time"))
-			}
-			r.UpdatedAt = written.UTC()
+		if err := decodeRow(r, texts, documents); err != nil {
+			return err
 		}
 		into.Rows[r.ID] = r
-		return c.Decode(r)
+		return nil
 	}, partition)
+}
+
+// decodeRow fills a row from the joined columns of loadRows.
+func decodeRow(r *state.Row, texts string, documents []byte) error {
+	const most = 12 // one more than the longer list has: a damaged file may hold any number of NULs
+	var c state.Columns
+	var at string
+	t, d := strings.SplitN(texts, "\x00", most), bytes.SplitN(documents, []byte{0}, most)
+	if !assign(t, &r.ID, &r.Type, &r.Kind, &r.Environment, &r.Provider, &r.ProviderVersion, &r.InputHash, &r.Status, &r.RowUID, &r.Attempt, &at) ||
+		!assign(d, &c.Outputs, &c.Properties, &c.Dependencies, &c.DependsOn, &c.SecretDigests, &c.RefDigests, &c.RefreshedOutputs) {
+		return unreadable(fmt.Sprintf("node %+.80q", t[0]), errors.New("a column is null or holds a NUL character"))
+	}
+	if at != "" {
+		written, err := time.Parse(time.RFC3339Nano, at)
+		if err != nil {
+			return unreadable(fmt.Sprintf("node %+.80q", r.ID), errors.New("its 'updated_at' is no time"))
+		}
+		r.UpdatedAt = written.UTC()
+	}
+	return c.Decode(r)
+}
+
+// assign gives each field its value, and reports whether there are as many of both.
+func assign[T any](values []T, fields ...*T) bool {
+	if len(values) != len(fields) {
+		return false
+	}
+	for i, field := range fields {
+		*field = values[i]
+	}
+	return true
 }
 
 func loadPending(ctx context.Context, tx *sql.Tx, partition string, into *state.Snapshot) error {
