@@ -24,48 +24,130 @@ import (
 // every node had started, its cause comes last. A parallelism below 1 is refused
 // before anything starts (GR-13).
 func (g *Graph) Walk(ctx context.Context, parallelism int, reverse bool, work func(ctx context.Context, id string) error) error {
+	call := context.WithoutCancel(ctx)
+	return g.Pipeline(ctx, parallelism, 0, reverse, func(id string, _ *Slot) error { return work(call, id) })
+}
+
+// Pipeline is Walk for work of which only the middle needs a slot. Up to lookahead further
+// nodes are at work without one: they prepare before Slot.Wait, or finish after Slot.Release.
+// A node is done, for those that depend on it, when its work has returned.
+func (g *Graph) Pipeline(ctx context.Context, parallelism, lookahead int, reverse bool, work func(id string, slot *Slot) error) error {
 	if parallelism < 1 {
 		return model.Errorf(model.AtlantideError, model.ClassUser, "parallelism must be at least 1, not %d", parallelism)
 	}
-	w := walk{before: g.deps, after: g.dependents, done: make(chan result)}
+	w := walk{before: g.deps, after: g.dependents, free: parallelism, results: make(chan result, parallelism+lookahead)}
 	if reverse {
 		w.before, w.after = w.after, w.before
 	}
 	w.waiting, w.ready = g.start(w.before)
-	call := context.WithoutCancel(ctx)
-	started := 0
 	for {
-		for len(w.failed) == 0 && ctx.Err() == nil && w.running < parallelism && len(w.ready) > 0 {
-			node := w.ready[0]
-			w.ready = w.ready[1:]
-			started++
-			w.running++
-			go func() { w.done <- result{node, work(call, g.ids[node])} }()
+		if len(w.failed) > 0 || ctx.Err() != nil {
+			w.stop()
+		}
+		w.grant()
+		for w.running < parallelism+lookahead && len(w.ready) > 0 {
+			node, slot := w.admit()
+			go func() {
+				err := work(g.ids[node], slot)
+				if err == nil {
+					slot.Wait()
+				}
+				w.results <- result{node: node, err: err, done: true, frees: slot.Held()}
+			}()
 		}
 		if w.running == 0 {
-			break
+			return w.outcome(ctx, w.granted == len(g.ids))
 		}
-		w.finish(<-w.done)
+		w.take(<-w.results)
 	}
-	return w.outcome(ctx, started == len(g.ids))
 }
 
+// Slot is one node's turn among those that may be at work at once. Only the goroutine of that
+// node may use it.
+type Slot struct {
+	decided  chan struct{} // closed once granted is final
+	granted  bool
+	released bool
+	results  chan<- result
+}
+
+// Wait blocks until it is the node's turn. It returns false if the walk stopped first: the
+// node must not start then.
+func (s *Slot) Wait() bool {
+	<-s.decided
+	return s.granted
+}
+
+// Held reports, without blocking, whether the node has its slot.
+func (s *Slot) Held() bool {
+	select {
+	case <-s.decided:
+		return s.granted && !s.released
+	default:
+		return false
+	}
+}
+
+// Release passes the slot on before the work returns. It does nothing unless the slot is held.
+func (s *Slot) Release() {
+	if s.Held() {
+		s.released = true
+		s.results <- result{frees: true}
+	}
+}
+
+// result tells the walk that a node is done, that a slot is free, or both.
 type result struct {
-	node int
-	err  error
+	node        int
+	err         error
+	done, frees bool
 }
 
-// walk is what the caller's goroutine keeps; the others only report to done.
+// walk is what the caller's goroutine keeps; the others only report to results.
 type walk struct {
 	before, after [][]int
 	waiting       []int
-	ready         []int // in the order in which they became it
-	running       int
-	done          chan result
+	ready         []int   // in the order in which they became it
+	queue         []*Slot // of nodes that are at work and wait for their turn
+	running       int     // nodes at work, with or without a slot
+	free, granted int     // slots: now, and given so far
+	results       chan result
 	failed        []result
 }
 
-func (w *walk) finish(r result) {
+// admit puts the next ready node in line for a slot.
+func (w *walk) admit() (int, *Slot) {
+	node, slot := w.ready[0], &Slot{decided: make(chan struct{}), results: w.results}
+	w.ready, w.queue = w.ready[1:], append(w.queue, slot)
+	w.running++
+	w.grant()
+	return node, slot
+}
+
+func (w *walk) grant() {
+	for ; w.free > 0 && len(w.queue) > 0; w.queue = w.queue[1:] {
+		w.free--
+		w.granted++
+		w.queue[0].granted = true
+		close(w.queue[0].decided)
+	}
+}
+
+// stop turns away every node that has not had its turn.
+func (w *walk) stop() {
+	for _, slot := range w.queue {
+		close(slot.decided)
+	}
+	w.ready, w.queue = nil, nil
+}
+
+func (w *walk) take(r result) {
+	if r.frees {
+		w.free++
+	}
+	if !r.done {
+		return
+	}
 	w.running--
 	if r.err != nil {
 		w.failed = append(w.failed, r)
