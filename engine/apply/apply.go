@@ -6,6 +6,7 @@
 //	early.go, change.go, cleanup.go, remove.go,
 //	outputs.go                                    one phase each
 //	task.go, prepare.go, make.go, makefirst.go    the work on one node
+//	lookahead.go                                  write-aheads that run ahead of their slots
 //	saga.go, undo.go                              the rollback
 //	control.go                                    stopping, draining, loss of the lock
 //	journal.go                                    the only way into the store

@@ -28,14 +28,16 @@ func (x *execution) changePhase(ctx context.Context) error {
 		x.ledger.report.Noop = append(x.ledger.report.Noop, x.plan.Graph.IDs()...)
 		return nil
 	}
-	return x.walk(x.plan.Graph, false, func(t *task, id string) error { return t.change(x.changes[id]) })
+	ahead := &lookahead{}
+	err := x.walk(x.plan.Graph, false, func(t *task, id string) error { return t.change(x.changes[id], ahead) })
+	return ahead.withdraw(x.journal, err)
 }
 
 // change does what phase 1 has to do for one node.
-func (t *task) change(c *plan.Change) error {
+func (t *task) change(c *plan.Change, ahead *lookahead) error {
 	switch {
 	case c.Action == plan.Create:
-		return t.node(c, t.create)
+		return ahead.create(t, c)
 	case c.Action == plan.Update:
 		return t.node(c, t.update)
 	case c.Action == plan.Replace && c.Conditional:
@@ -45,7 +47,9 @@ func (t *task) change(c *plan.Change) error {
 	case c.StateOnly:
 		return t.node(c, t.rewrite)
 	}
-	t.ledger.note(func() { t.ledger.report.Noop = append(t.ledger.report.Noop, c.NodeID) })
+	if t.slot.Wait() {
+		t.ledger.note(func() { t.ledger.report.Noop = append(t.ledger.report.Noop, c.NodeID) })
+	}
 	return nil
 }
 
@@ -98,7 +102,7 @@ func (t *task) collapse(c *plan.Change, row *state.Row) error {
 		t.ledger.report.Noop = append(t.ledger.report.Noop, c.NodeID)
 		t.ledger.undos = append(t.ledger.undos, undo{id: c.NodeID, kind: undoRow, prior: prior})
 	})
-	return t.journal.commit(state.Batch{PutRows: []*state.Row{row}})
+	return t.confirm(state.Batch{PutRows: []*state.Row{row}})
 }
 
 // rewrite brings the row of an unchanged node in line with the config, without a call
@@ -113,7 +117,7 @@ func (t *task) rewrite(_ context.Context, c *plan.Change) error {
 	if err != nil {
 		return err
 	}
-	return t.journal.commit(state.Batch{PutRows: []*state.Row{row}})
+	return t.confirm(state.Batch{PutRows: []*state.Row{row}})
 }
 
 // sync does the same, in one write, for the nodes of which only columns that no plan

@@ -24,8 +24,10 @@ type journal struct {
 
 	unwritable atomic.Bool // the store did not take a write, and need not take the next one
 
-	mu      sync.Mutex
-	written map[string]*state.Row // rows that this run wrote, as they are now; nil = deleted
+	mu       sync.Mutex
+	written  map[string]*state.Row // rows that this run wrote, as they are now; nil = deleted
+	provedAt time.Time             // when the store last let the run through the gate
+	refused  bool                  // it once did not
 }
 
 // commit writes state under the run's fence. The guard is asked first, and a refusal
@@ -80,7 +82,34 @@ func (j *journal) lostOver(err error) error {
 // (EX-18).
 func (j *journal) ahead(batch state.Batch) error {
 	batch.Ahead = true
-	return j.commit(batch)
+	return j.prove(func() error { return j.commit(batch) })
+}
+
+// proofLifetime is how long the store's answer to the gate serves calls whose rows were written
+// ahead of their slots. A call that comes later probes first (EX-18).
+const proofLifetime = 250 * time.Millisecond
+
+// prove asks the store for the gate and remembers the answer, which is no younger than the
+// question.
+func (j *journal) prove(ask func() error) error {
+	asked := j.Now()
+	err := ask()
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if err != nil {
+		j.refused = true
+	} else if asked.After(j.provedAt) {
+		j.provedAt = asked
+	}
+	return err
+}
+
+// recentlyProved reports whether a call may go without a probe of its own.
+func (j *journal) recentlyProved() bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	age := j.Now().Sub(j.provedAt)
+	return !j.refused && 0 <= age && age < proofLifetime
 }
 
 // persist asks the store, and asks again while it is not available and the lock is held
@@ -227,7 +256,9 @@ func (j *journal) probe() error {
 	}
 	ctx, cancel := context.WithTimeout(j.control.writes, j.NodeTimeout)
 	defer cancel()
-	err := j.persist(ctx, func() error { return j.Store.CheckFence(ctx, j.Partition, j.Lease.Fence()) })
+	err := j.prove(func() error {
+		return j.persist(ctx, func() error { return j.Store.CheckFence(ctx, j.Partition, j.Lease.Fence()) })
+	})
 	switch {
 	case model.IsKind(err, model.FencedWriteError):
 		return j.control.lose(err)

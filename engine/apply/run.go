@@ -24,7 +24,7 @@ type Run struct {
 	Lease       lease.Handle
 	Owner       string // model.Request.Owner of every call
 	Source      fs.FS  // model.Request.Source of every call; may be nil
-	Parallelism int    // nodes at work at once
+	Parallelism int    // nodes that are with a provider at once
 	// NodeTimeout bounds the work of one node (EX-3).
 	NodeTimeout time.Duration
 	// Backoff is how long to wait before a state write that found no store is tried again,
@@ -175,8 +175,8 @@ func (x *execution) pass(ctx context.Context, phase Phase) error {
 
 // walk runs work over a graph and says what ended it.
 func (x *execution) walk(g *graph.Graph, reverse bool, work func(t *task, id string) error) error {
-	err := g.Walk(x.control.stopped, x.Parallelism, reverse, func(_ context.Context, id string) error {
-		err := work(&task{parts: x.parts}, id)
+	err := g.Pipeline(x.control.stopped, x.Parallelism, lookaheadFor(x.Parallelism), reverse, func(id string, slot *graph.Slot) error {
+		err := work(&task{parts: x.parts, slot: slot}, id)
 		if err != nil {
 			x.control.stop(err)
 		}

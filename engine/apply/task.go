@@ -2,17 +2,24 @@ package apply
 
 import (
 	"context"
+	"slices"
 
+	"github.com/atlantide-org/atlantide-operator/engine/graph"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
 // task is the work on one node in one phase.
 type task struct {
 	*parts
+	slot *graph.Slot
 }
 
-// node runs the work of one node within its time and reports how it went.
+// node runs the work of one node, when it is its turn and within its time, and reports how it went.
 func (t *task) node(c *plan.Change, work func(ctx context.Context, c *plan.Change) error) error {
+	if !t.slot.Wait() {
+		return nil
+	}
 	detail := map[string]any{}
 	if c.StateOnly {
 		detail["state_only"] = true
@@ -36,6 +43,9 @@ func (t *task) node(c *plan.Change, work func(ctx context.Context, c *plan.Chang
 
 // timed runs the work of one node within its time and notes its failure (EX-3, EX-32).
 func (t *task) timed(c *plan.Change, work func(ctx context.Context, c *plan.Change) error) error {
+	if !t.slot.Wait() {
+		return nil
+	}
 	ctx, cancel := context.WithTimeoutCause(t.control.calls, t.NodeTimeout, errNodeTimeout)
 	defer cancel()
 	err := work(ctx, c)
@@ -60,4 +70,13 @@ func (t *task) goneEarly(c *plan.Change) bool {
 	t.ledger.mu.Lock()
 	defer t.ledger.mu.Unlock()
 	return t.ledger.early[c.NodeID] != nil && (t.ledger.tried[c.NodeID] || t.plan.OnFailure != plan.OnFailureRollback)
+}
+
+// confirm makes the last write of a node. The slot is passed on first, so that the next call
+// need not wait for the store, unless the node holds too much memory to wait in a crowd.
+func (t *task) confirm(batch state.Batch) error {
+	if !slices.ContainsFunc(batch.PutRows, func(row *state.Row) bool { return heavy(row.Properties) || heavy(row.Outputs) }) {
+		t.slot.Release()
+	}
+	return t.journal.commit(batch)
 }

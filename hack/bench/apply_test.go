@@ -41,16 +41,17 @@ func workshop(t testing.TB, dsn, name string, nodes int) (*site, *ir.Compilation
 // found before, one query.
 func TestApplyOf10k(t *testing.T) {
 	const commits, memory = 700, 200_000_000
+	const atWork = parallelism + 256 // with a slot or waiting
 	for _, config := range []string{"nulls", "ids"} {
-		f, err := inChild(t.Context(), job{DSN: devenv.Database(t), Config: config, Nodes: appliedNodes, Dir: t.TempDir(), Repeat: 1})
+		f, err := inChild(t.Context(), job{DSN: devenv.Database(t), Config: config, Nodes: appliedNodes, Dir: t.TempDir(), Repeat: 1, Frozen: true})
 		if err != nil {
 			t.Fatal(err)
 		}
 		if f.Create.Nodes != appliedNodes {
 			t.Errorf("%s: %d nodes were created", config, f.Create.Nodes)
 		}
-		if f.Create.Writes < 2*appliedNodes/parallelism || f.Create.Writes > commits {
-			t.Errorf("%s: %d commits; want at most %d, and at least one for each %d of twice %d writes", config, f.Create.Writes, commits, parallelism, appliedNodes)
+		if f.Create.Writes < 2*appliedNodes/atWork || f.Create.Writes > commits {
+			t.Errorf("%s: %d commits; want at most %d, and at least one for each %d of twice %d writes", config, f.Create.Writes, commits, atWork, appliedNodes)
 		}
 		if want := int64(loadQueries + 2); f.Create.Queries != want {
 			t.Errorf("%s: %d queries; want %d: the state, the lock's partition, the serial under it", config, f.Create.Queries, want)

@@ -23,6 +23,8 @@ type job struct {
 	Nodes  int
 	Dir    string // on the disk that is measured
 	Repeat int    // how often nothing is to be done
+	// Frozen stops the engine's clock, so that no stall of the machine adds a probe to what is counted.
+	Frozen bool
 }
 
 // figures are what it measured.
@@ -85,6 +87,9 @@ func (j job) measure(ctx context.Context) (*figures, error) {
 		return nil, err
 	}
 	defer s.store.Close()
+	if now := time.Now(); j.Frozen {
+		s.engine.Now = func() time.Time { return now }
+	}
 	w := fromFile(j.Config, j.Nodes)
 	compilation, err := c.compilation(&w)
 	if err != nil {

@@ -1,0 +1,90 @@
+package apply
+
+import (
+	"context"
+	"sync"
+
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/plan"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
+)
+
+// lookahead writes the rows of new nodes while those still wait for a slot, so that many share
+// a commit and a slot is spent on the provider alone.
+//
+// Only a node without any record qualifies: if the process dies, its row says that a create may
+// have been called, and the next plan creates it as it would have anyway. The mark that precedes
+// an update or a delete casts doubt on a healthy resource, and is written at the last moment.
+type lookahead struct {
+	resolving sync.Mutex // one at a time: the size of inputs is known only afterwards
+
+	mu       sync.Mutex
+	uncalled []string // written ahead, and then the run stopped
+}
+
+const (
+	// maxLookahead is how many nodes may wait for a slot or for their confirmation.
+	maxLookahead = 256
+	// maxWaitingBytes bounds the memory of the inputs, and of the outputs, of such a node.
+	maxWaitingBytes = 32 << 10
+)
+
+// lookaheadFor is the lookahead of a run. Parallelism 1 means strictly one step after the other.
+func lookaheadFor(parallelism int) int {
+	if parallelism == 1 {
+		return 0
+	}
+	return maxLookahead
+}
+
+func heavy(values map[string]any) bool { return model.HeapSize(values) > maxWaitingBytes }
+
+// create runs a planned create. Whatever fails early is reported when it is the node's turn.
+func (l *lookahead) create(t *task, c *plan.Change) error {
+	inputs, row := l.prepare(t, c)
+	if row == nil {
+		return t.node(c, t.create)
+	}
+	err := t.journal.writeAhead(row, nil)
+	if !t.slot.Wait() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.uncalled = append(l.uncalled, row.ID)
+		return nil
+	}
+	return t.node(c, func(ctx context.Context, c *plan.Change) error {
+		if err == nil {
+			err = t.caller.make(ctx, row, inputs, nil, t.journal.recentlyProved())
+		}
+		return t.done(row, err, &t.ledger.report.Created, undo{kind: undoCreated, node: c.Desired})
+	})
+}
+
+// prepare gives the inputs and the row of a node that is to be written ahead of its slot; no row
+// for one that is not.
+func (l *lookahead) prepare(t *task, c *plan.Change) (map[string]any, *state.Row) {
+	// Of an untraceable type, every row that a crash leaves is reported as a possible leak.
+	schema := t.Schemas.Type(c.Desired.Type)
+	if t.slot.Held() || sourceRow(t.plan.Snapshot, c.NodeID) != nil || schema == nil || schema.Untraceable || heavy(c.Desired.Properties) {
+		return nil, nil
+	}
+	l.resolving.Lock()
+	defer l.resolving.Unlock()
+	if t.control.stopped.Err() != nil {
+		return nil, nil
+	}
+	inputs, row, err := t.resolved(c)
+	if err != nil || heavy(inputs) || t.addresses.claim(c, inputs) != nil {
+		return nil, nil
+	}
+	return inputs, row
+}
+
+// withdraw deletes the rows of nodes that never had their turn, and returns the failure that
+// stopped the run. Where nothing can be written any more they stay, as after a crash.
+func (l *lookahead) withdraw(j *journal, failure error) error {
+	if len(l.uncalled) == 0 || j.control.loss() != nil || j.unwritable.Load() {
+		return failure
+	}
+	return j.alongside(failure, state.Batch{DeleteRows: l.uncalled})
+}
