@@ -4,6 +4,7 @@
 //	go run ./hack/bench                    every workload compiled, medians of ten
 //	go run ./hack/bench -count 3 flat      those whose name begins with flat
 //	go run ./hack/bench -apply             configs applied, medians of ten
+//	go run ./hack/bench -cli bin/atlantide the command line beside a plain loop
 //	go test -run '^$' -bench . ./hack/bench    the same workloads as benchmarks
 //
 // It prints the tables of docs/performance.md, all at the default GOGC. A compilation runs
@@ -32,6 +33,7 @@ import (
 func main() {
 	count := flag.Int("count", 10, "how often each workload is compiled, after once to warm up, or applied with nothing to do")
 	applies := flag.Bool("apply", false, "apply configs instead of compiling them")
+	program := flag.String("cli", "", "measure this `PROGRAM`, a built atlantide, on SQLite")
 	flag.Parse()
 	if *count < 1 {
 		fmt.Fprintln(os.Stderr, "bench: -count must be at least 1")
@@ -41,6 +43,8 @@ func main() {
 	switch {
 	case os.Getenv(asChild) != "":
 		err = serve(context.Background(), os.Stdin, os.Stdout)
+	case *program != "":
+		err = runCommands(context.Background(), os.Stdout, *program, *count)
 	case *applies:
 		err = runApplies(context.Background(), os.Stdout, *count)
 	default:

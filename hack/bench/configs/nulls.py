@@ -4,5 +4,5 @@ from atlantide.core import Stack
 from atlantide.providers.local import Null
 
 with Stack("s", region="eu-west-1"):
-    for i in range(atlantide.input("nodes")):
+    for i in range(int(atlantide.input("nodes"))):
         Null(f"n{i}", triggers={"i": str(i)})
