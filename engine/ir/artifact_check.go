@@ -36,8 +36,8 @@ func (a *Artifact) Check(schemas *model.Schemas) error {
 		case t.Kind != n.Kind:
 			return malformed("the artifact holds %s as a %s, and its type is a %s", n.ID, n.Kind, t.Kind)
 		}
-		if err := conforms(n, t); err != nil {
-			return err
+		if v := t.CheckProperties(n.Properties); v != nil {
+			return malformed("the artifact holds %s, whose %+.80q %s", n.ID, v.Path, v.Text)
 		}
 	}
 	return a.checkReferences(schemas)

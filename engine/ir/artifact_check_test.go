@@ -100,7 +100,7 @@ func TestNodesConformToTheirTypes(t *testing.T) {
 	}{
 		{"a text", "content", "x", ""},
 		{"a handle may become anything", "content", ref, ""},
-		{"a number is no text", "content", int64(1), `"content" must be of another type`},
+		{"a number is no text", "content", int64(1), `"content" must be a str`},
 		{"null where nothing is not a value", "content", nil, "must not be null"},
 		{"null where it is", "mode", nil, ""},
 		{"one of a set", "mode", "ro", ""},
@@ -111,7 +111,7 @@ func TestNodesConformToTheirTypes(t *testing.T) {
 		{"an integer is a float", "ratio", int64(1), ""},
 		{"a float", "ratio", 1.5, ""},
 		{"a truth value", "on", true, ""},
-		{"a truth value in words: coercion is over", "on", "yes", "must be of another type"},
+		{"a truth value in words: coercion is over", "on", "yes", "must be a bool"},
 		{"anything", "any", map[string]any{"a": []any{nil, int64(1)}}, ""},
 		{"a handle on a secret", "password", model.SecretRef{Name: "n"}.Marker(), ""},
 		{"a secret in the open, which is not shown", "password", "hunter2", "must be a handle on a secret"},
@@ -132,7 +132,7 @@ func TestNodesConformToTheirTypes(t *testing.T) {
 		{"against its own rule", "rules", []any{map[string]any{"from": int64(2), "to": int64(1)}}, "must be in order"},
 		{"one alternative", "either", "x", ""},
 		{"the other", "either", []any{int64(1)}, ""},
-		{"neither", "either", map[string]any{}, "must be of another type"},
+		{"neither", "either", map[string]any{}, "must be a str"},
 		{"neither, within the list", "either", []any{"x"}, `"either.0"`},
 		{"against a rule of the type", "mode", "rw", "must have a content to be rw"},
 	} {

@@ -79,7 +79,7 @@ func hexSHA256(data []byte) string {
 
 const (
 	// maxSafeInteger is the largest integer that every reader of doubles keeps.
-	maxSafeInteger = 1<<53 - 1
+	maxSafeInteger = model.MaxSafeInteger
 	// maxDepth bounds recursion over values; evaluation refuses deeper ones before.
 	maxDepth = 10_000
 )

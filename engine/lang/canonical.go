@@ -16,7 +16,7 @@ import (
 )
 
 // maxExact is the largest integer that every JSON reader keeps (design: canonical form).
-const maxExact = 1<<53 - 1
+const maxExact = model.MaxSafeInteger
 
 // maxDepth bounds the nesting of a value in the IR.
 const maxDepth = 1000

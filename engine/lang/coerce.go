@@ -203,7 +203,7 @@ func holdsHandle(v starlark.Value) bool {
 func (v *validation) value(t *model.FieldType, value starlark.Value, path string) starlark.Value {
 	if value == starlark.None {
 		if !t.Nullable && t.Kind != model.KindAny {
-			v.fail(path, value, "must be %s, not None", typeText(t))
+			v.fail(path, value, "must be %s, not None", t.Describe())
 		}
 		return value
 	}
@@ -219,7 +219,7 @@ func (v *validation) value(t *model.FieldType, value starlark.Value, path string
 	case model.KindUnion:
 		return v.union(t, value, path)
 	case model.KindSecret:
-		v.fail(path, value, "must be %s, not a %s; what was given is not shown", typeText(t), py.TypeName(value))
+		v.fail(path, value, "must be %s, not a %s; what was given is not shown", t.Describe(), py.TypeName(value))
 		return value
 	}
 	coerced := coerceScalar(t.Kind, value)
@@ -254,12 +254,12 @@ func (v *validation) union(t *model.FieldType, value starlark.Value, path string
 
 func (v *validation) refuse(t *model.FieldType, value starlark.Value, path string) {
 	if r, ok := value.(*resource); ok {
-		v.fail(path, value, "must be %s, not the resource %s", typeText(t), r.class.typ.Class)
+		v.fail(path, value, "must be %s, not the resource %s", t.Describe(), r.class.typ.Class)
 		last := &v.problems[len(v.problems)-1]
 		last.given, last.near = r.class.typ.Class, r.outputMeant(path)
 		return
 	}
-	v.fail(path, value, "must be %s, not %s (%s)", typeText(t), py.Show(v.thread, value), py.TypeName(value))
+	v.fail(path, value, "must be %s, not %s (%s)", t.Describe(), py.Show(v.thread, value), py.TypeName(value))
 }
 
 func (v *validation) list(t *model.FieldType, value starlark.Value, path string) starlark.Value {

@@ -55,29 +55,3 @@ func (v *validation) shown(names []string, fields map[string]starlark.Value) str
 	}
 	return strings.Join(texts, ", ")
 }
-
-func typeText(t *model.FieldType) string {
-	text := map[model.TypeKind]string{
-		model.KindString: "a str", model.KindInt: "an int", model.KindFloat: "a float", model.KindBool: "a bool",
-		model.KindAny: "any value", model.KindList: "a list", model.KindMap: "a dict with text keys",
-		model.KindSecret: "a secret handle (atlantide.secret(…))",
-	}[t.Kind]
-	switch {
-	case t.Kind == model.KindUnion:
-		texts := make([]string, len(t.Alternatives))
-		for i := range t.Alternatives {
-			texts[i] = typeText(&t.Alternatives[i])
-		}
-		text = strings.Join(texts, " or ")
-	case t.Kind == model.KindList && t.Elem != nil && t.Elem.Kind == model.KindString:
-		text = "a list of str"
-	case t.Kind == model.KindNested:
-		text = "a " + t.Nested.Name + " or a dict of its fields"
-	case t.Kind == model.KindMap && t.Elem != nil && t.Elem.Kind == model.KindString:
-		text = "a dict from str to str"
-	}
-	if t.Nullable {
-		text += " or None"
-	}
-	return text
-}
