@@ -70,7 +70,7 @@ func (t *task) judge(ctx context.Context, c *plan.Change) error {
 			return err
 		}
 	}
-	if err := t.addresses.claim(c, inputs); err != nil {
+	if err := t.accept(c, inputs); err != nil {
 		return err
 	}
 	switch action {

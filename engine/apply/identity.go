@@ -26,7 +26,7 @@ func (res *resolver) oneObject(old *state.Row, inputs map[string]any) bool {
 	if schema == nil {
 		return false
 	}
-	was := res.inputsOf(old)
+	was, inputs := schema.Coerce(res.inputsOf(old)), schema.Coerce(inputs)
 	if address, known := schema.ObjectAddress(was); known {
 		now, known := schema.ObjectAddress(inputs)
 		return known && now == address

@@ -182,13 +182,10 @@ func (x *importing) adopt(r ImportRequest) (*ImportedNode, error) {
 		return node, nil
 	}
 	row := x.row(declared)
-	inputs, err := x.values.Concrete(declared.Properties)
+	inputs, err := x.inputs(declared)
 	if err != nil {
-		if sealed := x.Secrets.legible(declared.Properties, &state.Snapshot{Rows: x.rows, Outputs: x.snapshot.Outputs}); sealed != nil {
-			err = sealed // rather than that there is no value
-		}
 		node.Status, node.Detail = Blocked, err.Error()
-		return node, nil // the answer says it; the other requests go on
+		return node, nil //nolint:nilerr // the answer says it; the other requests go on
 	}
 	live, found, err := x.look(row, inputs, node)
 	switch {
@@ -206,6 +203,19 @@ func (x *importing) adopt(r ImportRequest) (*ImportedNode, error) {
 		return node, nil
 	}
 	return node, x.take(node, row, declared, live)
+}
+
+// inputs are what an apply would send for the node: resolved, coerced and valid.
+func (x *importing) inputs(n *ir.Node) (map[string]any, error) {
+	inputs, err := x.values.Concrete(n.Properties)
+	if err != nil {
+		if sealed := x.Secrets.legible(n.Properties, &state.Snapshot{Rows: x.rows, Outputs: x.snapshot.Outputs}); sealed != nil {
+			err = sealed // rather than that there is no value
+		}
+		return nil, err
+	}
+	schema := x.Schemas.Type(n.Type)
+	return schema.Coerce(inputs), schema.CheckInputs(inputs)
 }
 
 // refusal is why a request is not even looked at; "" if it is (RF-12).

@@ -152,7 +152,7 @@ func (t *task) update(ctx context.Context, c *plan.Change) error {
 	if c.Prior.InputHash == "" && t.resolver.movedOn(c.Prior, row, inputs) {
 		return t.putOff(c)
 	}
-	if err := t.addresses.claim(c, inputs); err != nil {
+	if err := t.accept(c, inputs); err != nil {
 		return err
 	}
 	return t.updateWith(ctx, c, inputs, row)

@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -9,12 +10,39 @@ import (
 // prepare resolves a node's inputs, makes its next row and takes its address (EX-15).
 func (t *task) prepare(c *plan.Change) (inputs map[string]any, row *state.Row, err error) {
 	if inputs, row, err = t.resolved(c); err == nil {
-		err = t.addresses.claim(c, inputs)
+		err = t.accept(c, inputs)
 	}
 	return inputs, row, err
 }
 
-// resolved are a node's inputs and its next row.
+// accept validates the resolved inputs of a node and takes its address, before anything is
+// written ahead or called for it (providers.md D15).
+func (t *task) accept(c *plan.Change, inputs map[string]any) error {
+	n := c.Desired
+	if schema := t.Schemas.Type(n.Type); schema != nil {
+		if err := schema.CheckInputs(inputs, keptFields(n, t.resolver.declared(n.ID))...); err != nil {
+			e := model.Errorf(model.ProviderError, model.ClassUser, "%s: %w", n.ID, err)
+			e.NodeID, e.Op, e.ResourceType = n.ID, string(c.Action), n.Type
+			return e
+		}
+	}
+	return t.addresses.claim(c, inputs)
+}
+
+// keptFields are the ignored fields that hold their recorded value instead of the config's
+// (DF-28). A refresh may have recorded a value that no config could declare.
+func keptFields(n, declared *ir.Node) []string {
+	var kept []string
+	for _, field := range n.IgnoreChanges {
+		if !ir.Equal(n.Properties[field], declared.Properties[field]) {
+			kept = append(kept, field)
+		}
+	}
+	return kept
+}
+
+// resolved are a node's inputs and its next row. The inputs are not coerced until they are put
+// into a request: the digests in the row, like those of a plan, are of the uncoerced values.
 func (t *task) resolved(c *plan.Change) (inputs map[string]any, row *state.Row, err error) {
 	n := c.Desired
 	values := t.resolver.valuesFor(n)

@@ -133,7 +133,7 @@ func (r *Refresh) node(ctx context.Context, s *state.Snapshot, row *state.Row, s
 	if err := r.Secrets.located(row, r.Schemas, s); err != nil {
 		return nil, failed(err, "read", row)
 	}
-	inputs := plan.RecordedInputs(row, seal.values, r.Secrets.Digests)
+	inputs := r.Schemas.Type(row.Type).Coerce(plan.RecordedInputs(row, seal.values, r.Secrets.Digests))
 	live, exists, err := r.read(ctx, row, inputs, outputs)
 	if err != nil {
 		return nil, err

@@ -29,20 +29,22 @@ func (cl *caller) make(ctx context.Context, row *state.Row, inputs map[string]an
 // request is the argument of a call; recorded is nil for a node without a row. Recorded
 // outputs that do not open are absent: what the call cannot do without was looked at before.
 func (cl *caller) request(row *state.Row, inputs map[string]any, recorded *state.Row) *model.Request {
-	r := &model.Request{Node: model.NodeOf(row.ID), Owner: cl.Owner, Attempt: row.Attempt, Inputs: inputs, Source: cl.Source}
+	schema := cl.Schemas.Type(row.Type)
+	r := &model.Request{Node: model.NodeOf(row.ID), Owner: cl.Owner, Attempt: row.Attempt, Inputs: schema.Coerce(inputs), Source: cl.Source}
 	if recorded != nil {
 		outputs, _ := cl.Secrets.opened(recorded)
 		r.Attempt = recorded.Attempt
-		r.Prior = &model.Prior{Outputs: model.Clone(outputs).(map[string]any), Inputs: cl.resolver.inputsOf(recorded)}
+		r.Prior = &model.Prior{Outputs: model.Clone(outputs).(map[string]any), Inputs: schema.Coerce(cl.resolver.inputsOf(recorded))}
 	}
 	return r
 }
 
 // madeRequest is a request about what this run made or changed.
 func (cl *caller) madeRequest(row *state.Row, made, inputs map[string]any) *model.Request {
+	schema := cl.Schemas.Type(row.Type)
 	return &model.Request{
-		Node: model.NodeOf(row.ID), Owner: cl.Owner, Attempt: row.Attempt, Inputs: made, Source: cl.Source,
-		Prior: &model.Prior{Outputs: model.Clone(outputsOf(row)).(map[string]any), Inputs: model.Clone(inputs).(map[string]any)},
+		Node: model.NodeOf(row.ID), Owner: cl.Owner, Attempt: row.Attempt, Inputs: schema.Coerce(made), Source: cl.Source,
+		Prior: &model.Prior{Outputs: model.Clone(outputsOf(row)).(map[string]any), Inputs: schema.Coerce(model.Clone(inputs).(map[string]any))},
 	}
 }
 

@@ -40,6 +40,9 @@ func (t *FieldType) Coerce(v Value) Value {
 		}
 		return out
 	case map[string]any:
+		if IsHandle(v) {
+			return v
+		}
 		return t.coerceMap(v)
 	}
 	if coerced := CoerceScalar(t.Kind, v); canonicalScalar(coerced) {

@@ -169,6 +169,9 @@ func (t *ResourceType) ObjectAddress(inputs map[string]any) (string, bool) {
 	if t.Address == nil {
 		return "", false
 	}
+	if t.Address.Kind == AddressExact {
+		inputs = t.Coerce(inputs) // a path is a text, which is never coerced
+	}
 	address, known := t.Address.Of(inputs)
 	return t.Name + " " + address, known
 }
