@@ -20,6 +20,8 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+
+	_ "github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/firstgc" // tunes the collector for a short process
 )
 
 // Exit codes (cli.md 9).
