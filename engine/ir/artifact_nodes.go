@@ -75,16 +75,17 @@ func (r *artifactReader) identity(n *Node, what string) {
 		r.fail("%s has the kind %+.80q; there are %s and %s", what, n.Kind, model.KindResource, model.KindData)
 	case !ok || n.Provider == "" || class == "" || strings.ContainsAny(n.Type, ":\"\\") || !safetext.Seen(n.Type):
 		r.fail("%s has the type %+.80q, which is none of the provider %+.80q", what, n.Type, n.Provider)
-	case len(n.ID) > maxArtifactKey || !validID(n.ID, n.Type):
+	case !ValidID(n.ID, n.Type):
 		r.fail("%s has the id %+.80q, which is not the name of a stack, the type %s and a name", what, n.ID, n.Type)
 	case slices.Contains(n.IgnoreChanges, "") || slices.Contains(n.Aliases, ""):
 		r.fail("%s: ignore_changes and aliases hold no empty text", what)
 	}
 }
 
-func validID(id, nodeType string) bool {
+// ValidID reports whether a node of this type may have this id (GR-1).
+func ValidID(id, nodeType string) bool {
 	stack, name := model.StackOf(id), model.LocalName(id)
-	return id == model.NodeID(stack, nodeType, name) && model.ValidName(stack) && validLocalName(name)
+	return len(id) <= maxArtifactKey && id == model.NodeID(stack, nodeType, name) && model.ValidName(stack) && validLocalName(name)
 }
 
 // validLocalName is ValidName of any length: prefixes of components add to a name, and
