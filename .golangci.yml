@@ -346,6 +346,11 @@ linters:
             - github.com/atlantide-org/atlantide-operator/api
             - github.com/atlantide-org/atlantide-operator/controllers
             - github.com/atlantide-org/atlantide-operator/engine
+        stores:
+          list-mode: lax
+          files: ["**/controllers/**", "!$test"]
+          deny:
+            - {pkg: github.com/atlantide-org/atlantide-operator/engine/state/, desc: "controllers know a store by state.OperatorStore alone"}
         controllers-test:
           list-mode: lax
           files: ["**/controllers/**/*_test.go"]

@@ -343,7 +343,7 @@ func inPostgres(t *testing.T) (place, func() string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(store.Close)
+	t.Cleanup(func() { _ = store.Close() })
 	return newPlace(t, "postgres", store), func() string { return dumped(t, dsn) }
 }
 

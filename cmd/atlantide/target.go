@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,15 +32,8 @@ type target struct {
 
 	given    string // the local database that the command was told, "" = none
 	settings project.State
-	store    stateStore
+	store    state.Backend
 	close    func()
-}
-
-// stateStore is what the command line asks of a store.
-type stateStore interface {
-	state.Store
-	state.Locks
-	engine.StateChecker
 }
 
 // stateFlags are those of every command that opens the state.
@@ -105,7 +99,7 @@ func (a *app) targetOf(ctx context.Context, p *project.Project, given string, se
 	if err != nil {
 		return nil, err
 	}
-	t := &target{given: given, settings: settings, StatePlace: engine.StatePlace{Label: settings.Shown, Partition: state.CommandLinePartition}}
+	t := &target{given: given, settings: settings, StatePlace: engine.StatePlace{Partition: state.CommandLinePartition}}
 	if err := a.openStore(ctx, p, t, warned); err != nil {
 		return nil, err
 	}
@@ -129,30 +123,21 @@ func (t *target) holder(ctx context.Context) (string, error) {
 }
 
 func (a *app) openStore(ctx context.Context, p *project.Project, t *target, warned screen) error {
-	keep := keepOlder(p, warned)
-	if t.settings.Backend == project.BackendPostgres {
-		margin := postgres.DefaultLockSkewMargin
-		if given := t.settings.LockSkewMargin; given != nil {
-			margin = *given
-		}
-		if file := t.settings.DSNFile; file != "" {
-			if err := postgres.CheckForeign(t.settings.DSN, file, project.EnvDSN); err != nil {
-				return err
-			}
-		}
-		store, err := postgres.Open(ctx, t.settings.DSN, postgres.Options{
-			Schema: t.settings.Schema, Installation: state.CommandLineInstallation, LockSkewMargin: margin, Backup: keep, Imported: adopting(p, t.given),
-		})
-		if err != nil {
-			return err
-		}
-		t.Label, t.store, t.close = postgres.Label(t.settings.DSN, t.settings.Schema), store, store.Close
-		return nil
+	s, stores := t.settings, state.Registry{sqlite.Driver(), postgres.Driver()}
+	// The backend is the scheme, whatever the DSN begins with: a project file must not reach a
+	// local database past the checks of its path.
+	store, err := stores.Open(ctx, s.Backend, state.Settings{
+		Address: cmp.Or(s.DSN, s.Path), AddressFile: s.DSNFile, AddressVariable: project.EnvDSN,
+		Schema: s.Schema, Installation: state.CommandLineInstallation, LockSkewMargin: s.LockSkewMargin,
+		Backup: keepOlder(p, warned), Imported: adopting(p, t.given),
+	})
+	if err != nil {
+		return err
 	}
-	store := sqlite.New(sqlite.Options{Path: t.settings.Path, Backup: keep, Imported: adopting(p, t.given)})
+	t.Label = cmp.Or(s.Shown, store.Label())
 	t.store, t.close = store, func() {
 		if err := store.Close(); err != nil {
-			a.log.Named("state").Warn("the local database could not be closed", zap.Error(err))
+			a.log.Named("state").Warn("the state store could not be closed", zap.Error(err))
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	cryptorand "crypto/rand"
+	"errors"
 	"math/rand/v2"
 	"os"
 	"time"
@@ -22,6 +23,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/stack"
 	"github.com/atlantide-org/atlantide-operator/engine"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/engine/state/postgres"
 	"github.com/atlantide-org/atlantide-operator/providers"
 	"github.com/atlantide-org/atlantide-operator/providers/aws"
@@ -37,7 +39,7 @@ const operatorName = "atlantide-operator"
 // wired is an operator that is ready to start.
 type wired struct {
 	manager manager.Manager
-	store   *postgres.Store
+	store   state.OperatorStore
 	stacks  *stack.Reconciler
 }
 
@@ -56,11 +58,13 @@ func wire(ctx context.Context, config *rest.Config, o *options, installation str
 		return nil, err
 	}
 	metrics := stack.NewMetrics(registry)
+	stores := state.Registry{postgres.Driver()}
 	// The store outlives ctx: what is in flight at the end is still recorded.
-	store, err := postgres.Open(context.WithoutCancel(ctx), o.stateDSN, postgres.Options{
+	store, err := stores.OpenOperator(context.WithoutCancel(ctx), state.SchemeOf(o.stateDSN), state.Settings{
+		Address:      o.stateDSN,
 		Installation: installation,
 		Observe: func(kind string) {
-			if kind == postgres.ObserveWrite {
+			if kind == state.ObserveWrite {
 				metrics.StateWrites.Inc()
 			} else {
 				metrics.StateQueries.Inc()
@@ -72,8 +76,7 @@ func wire(ctx context.Context, config *rest.Config, o *options, installation str
 	}
 	stacks, err := addStacks(mgr, config, o, metrics, store)
 	if err != nil {
-		store.Close()
-		return nil, err
+		return nil, errors.Join(err, store.Close())
 	}
 	return &wired{manager: mgr, store: store, stacks: stacks}, nil
 }
@@ -98,7 +101,7 @@ func newManager(config *rest.Config, o *options) (manager.Manager, error) {
 	})
 }
 
-func addStacks(mgr manager.Manager, config *rest.Config, o *options, metrics *stack.Metrics, store *postgres.Store) (*stack.Reconciler, error) {
+func addStacks(mgr manager.Manager, config *rest.Config, o *options, metrics *stack.Metrics, store state.OperatorStore) (*stack.Reconciler, error) {
 	files := local.NewTenants(o.localDataRoot, o.localQuota, local.WithOrphans(store.Unowned))
 	registry, err := providers.NewRegistry(
 		providers.Count(files, metrics.CountProviderCall),
@@ -109,7 +112,7 @@ func addStacks(mgr manager.Manager, config *rest.Config, o *options, metrics *st
 	}
 	stacks, err := stack.Setup(mgr, stack.Config{
 		Engine: &engine.Engine{Registry: registry, Now: time.Now, NewID: uuid.NewString},
-		State:  store, Plans: store.Plans(), Metrics: metrics, Fuel: o.fuel, Memory: o.memory, MemoryTotal: o.memoryTotal, Jitter: jitter,
+		State:  store, Metrics: metrics, Fuel: o.fuel, Memory: o.memory, MemoryTotal: o.memoryTotal, Jitter: jitter,
 		Locks: stack.Locks{
 			REST: config, Namespace: o.leaseNamespace, Identity: identity(),
 			TTL: o.leaseTTL, Renew: o.leaseRenew, Grace: o.leaseGrace,

@@ -24,7 +24,7 @@ func (r *Reconciler) delete(ctx context.Context, sc *scope) outcome {
 		return outcome{label: labelGone, kept: true}
 	}
 	sc.found.request = requestToken(reconcileRequest(sc.stack))
-	current, err := r.Plans.Current(ctx, sc.partition())
+	current, err := r.Store.Plans().Current(ctx, sc.partition())
 	if err != nil {
 		return refused(err, stageDestroy)
 	}

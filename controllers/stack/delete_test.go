@@ -192,13 +192,13 @@ func TestInterruptedOrphaning(t *testing.T) {
 
 // overtakenState does something once before a partition is deleted.
 type overtakenState struct {
-	State
+	state.OperatorStore
 	before func()
 }
 
 func (s overtakenState) DeletePartition(ctx context.Context, partition string, serial int64, why state.Ending) (bool, error) {
 	s.before()
-	return s.State.DeletePartition(ctx, partition, serial, why)
+	return s.OperatorStore.DeletePartition(ctx, partition, serial, why)
 }
 
 // A row that lands when the partition was looked at already is neither lost nor
@@ -212,7 +212,9 @@ func TestRowThatLandsBeforeTheEnd(t *testing.T) {
 		fence := l.take(store, s, "another run")
 		l.Expect(store.Commit(l.Context(), string(s.UID), fence, state.Batch{PutRows: []*state.Row{{ID: "demo:local.File:late"}}})).To(gomega.Succeed())
 	})
-	l.operate(func(set *settings) { set.state = func(s State) State { return overtakenState{s, land} } })
+	l.operate(func(set *settings) {
+		set.state = func(s state.OperatorStore) state.OperatorStore { return overtakenState{s, land} }
+	})
 	s = l.applied(l.create(s))
 	l.remove(s)
 	l.gone(s)

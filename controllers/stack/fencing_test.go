@@ -65,7 +65,7 @@ func (d *duel) process(identity string, o processOptions) *process {
 	if p.store, err = postgres.Open(d.Context(), d.dsn, postgres.Options{Installation: d.install, MaxConns: 3}); err != nil {
 		d.Fatal(err)
 	}
-	d.Cleanup(p.store.Close)
+	d.Cleanup(func() { _ = p.store.Close() })
 	if err := p.store.EnsurePartition(d.Context(), string(d.uid), d.stack.Namespace, d.stack.Name); err != nil {
 		d.Fatal(err)
 	}

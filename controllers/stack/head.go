@@ -65,7 +65,7 @@ func headChange(n *run, live *v1alpha1.Stack) string {
 // first time, it becomes Applying (AP-16, AP-25).
 func (r *Reconciler) checkRecord(ctx context.Context, n *run) error {
 	partition := n.scope.partition()
-	current, err := r.Plans.Current(ctx, partition)
+	current, err := r.Store.Plans().Current(ctx, partition)
 	if err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func (r *Reconciler) checkRecord(ctx context.Context, n *run) error {
 	if err := planstore.Check(current, n.record, state.PlanPlanned); err != nil {
 		return err
 	}
-	moved, err := r.Plans.Advance(ctx, partition, n.record.ID, []state.PlanStatus{state.PlanPlanned}, state.PlanApplying, "", n.lock.fence())
+	moved, err := r.Store.Plans().Advance(ctx, partition, n.record.ID, []state.PlanStatus{state.PlanPlanned}, state.PlanApplying, "", n.lock.fence())
 	if err != nil {
 		return err
 	}

@@ -17,7 +17,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/planstore"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -182,26 +181,26 @@ func (f *fault) strike() error {
 }
 
 type faultyState struct {
-	State
-	load, clear *fault
+	state.OperatorStore
+	load, clear, advance *fault
 }
 
 func (s faultyState) Load(ctx context.Context, partition string) (*state.Snapshot, error) {
 	if err := s.load.strike(); err != nil {
 		return nil, err
 	}
-	return s.State.Load(ctx, partition)
+	return s.OperatorStore.Load(ctx, partition)
 }
 
 func (s faultyState) ClearHolder(ctx context.Context, partition string, fence model.Fence) error {
 	if err := s.clear.strike(); err != nil {
 		return err
 	}
-	return s.State.ClearHolder(ctx, partition, fence)
+	return s.OperatorStore.ClearHolder(ctx, partition, fence)
 }
 
 type faultyPlans struct {
-	planstore.Plans
+	state.Plans
 	advance *fault
 }
 
@@ -213,6 +212,8 @@ func (p faultyPlans) Advance(ctx context.Context, partition, plan string, from [
 	}
 	return p.Plans.Advance(ctx, partition, plan, from, to, reason, fence)
 }
+
+func (s faultyState) Plans() state.Plans { return faultyPlans{s.OperatorStore.Plans(), s.advance} }
 
 // What cannot be written down after a run that did all of its plan does not make it a
 // failed one: status says what was done, the approval is used, and the rest is made up
@@ -230,8 +231,7 @@ func TestBookkeepingThatFails(t *testing.T) {
 	deletes := &atomic.Int64{}
 	o := l.operate(func(set *settings) {
 		set.provider = func(p providers.Provider) providers.Provider { return hookedProvider{p, strikeLater, deletes} }
-		set.state = func(s State) State { return faultyState{s, &load, &release} }
-		set.plans = func(p planstore.Plans) planstore.Plans { return faultyPlans{p, &advance} }
+		set.state = func(s state.OperatorStore) state.OperatorStore { return faultyState{s, &load, &release, &advance} }
 	})
 	s := l.applied(l.create(l.stackOf("pair", pair("0", true))))
 	for i, c := range []struct {

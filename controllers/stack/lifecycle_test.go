@@ -137,7 +137,9 @@ func TestSteadyReconcileCostsNothing(t *testing.T) {
 			o.stop()
 			s = l.read(s)
 			loads := &atomic.Int64{}
-			next := l.operate(func(set *settings) { set.state = func(s State) State { return countingState{s, loads} } })
+			next := l.operate(func(set *settings) {
+				set.state = func(s state.OperatorStore) state.OperatorStore { return countingState{s, loads} }
+			})
 			l.steady(next, s)
 			spent := next.spent().since(next.began)
 			spent.APIReads = 0 // of the caches that fill
@@ -154,13 +156,13 @@ func TestSteadyReconcileCostsNothing(t *testing.T) {
 
 // countingState counts what is read whole.
 type countingState struct {
-	State
+	state.OperatorStore
 	loads *atomic.Int64
 }
 
 func (s countingState) Load(ctx context.Context, partition string) (*state.Snapshot, error) {
 	s.loads.Add(1)
-	return s.State.Load(ctx, partition)
+	return s.OperatorStore.Load(ctx, partition)
 }
 
 // The price of a steady reconcile: all of it, and what is left without the query.
@@ -177,14 +179,14 @@ func BenchmarkSteadyReconcile(b *testing.B) {
 		}
 	}
 	b.Run("whole", run)
-	still := stillStore{Store: o.reconciler.Store, serial: l.read(&v1alpha1.Stack{ObjectMeta: metav1.ObjectMeta{Namespace: request.Namespace, Name: request.Name}}).Status.State.Serial}
+	still := stillStore{OperatorStore: o.reconciler.Store, serial: l.read(&v1alpha1.Stack{ObjectMeta: metav1.ObjectMeta{Namespace: request.Namespace, Name: request.Name}}).Status.State.Serial}
 	o.reconciler.Store = still
 	b.Run("without the query", run)
 }
 
 // stillStore knows its serial.
 type stillStore struct {
-	Store
+	state.OperatorStore
 	serial int64
 }
 

@@ -71,7 +71,9 @@ func TestRestartPlansWhatIsNotCertain(t *testing.T) {
 			o.stop()
 			c.between(l, s)
 			loads := &atomic.Int64{}
-			next := l.operate(func(set *settings) { set.state = func(s State) State { return countingState{s, loads} } })
+			next := l.operate(func(set *settings) {
+				set.state = func(s state.OperatorStore) state.OperatorStore { return countingState{s, loads} }
+			})
 			l.eventually(func(g gomega.Gomega) { c.check(g, l, s, l.read(s)) })
 			l.applied(s)
 			if loads.Load() == 0 || next.spent().Compiles == 0 {

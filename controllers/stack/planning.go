@@ -41,7 +41,7 @@ func (r *Reconciler) plan(ctx context.Context, sc *scope) (*planned, error) {
 		return nil, err
 	}
 	pl := &planned{}
-	if pl.current, err = r.Plans.Current(ctx, sc.partition()); err != nil {
+	if pl.current, err = r.Store.Plans().Current(ctx, sc.partition()); err != nil {
 		return nil, err
 	}
 	sc.used = usedUnder(pl.current, sc.approval)
@@ -223,12 +223,12 @@ func (r *Reconciler) record(ctx context.Context, sc *scope, pl *planned) (*state
 			return nil, err
 		}
 	}
-	recorded, err := r.Plans.Propose(ctx, sc.partition(), record)
+	recorded, err := r.Store.Plans().Propose(ctx, sc.partition(), record)
 	if errors.Is(err, state.ErrPlanApplying) {
 		if err := r.takeOver(ctx, sc); err != nil {
 			return nil, err
 		}
-		recorded, err = r.Plans.Propose(ctx, sc.partition(), record)
+		recorded, err = r.Store.Plans().Propose(ctx, sc.partition(), record)
 	}
 	if err != nil {
 		return nil, err

@@ -179,7 +179,7 @@ func TestPurgeByAge(t *testing.T) {
 // purgedStore has one partition that is purged already, and does not answer for another one
 // while it is away.
 type purgedStore struct {
-	Store
+	state.OperatorStore
 	namespace, gone, other string
 	away                   bool
 }

@@ -21,7 +21,6 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/fairqueue"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/planstore"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/secrets"
 	"github.com/atlantide-org/atlantide-operator/engine"
@@ -51,8 +50,7 @@ type Reconciler struct {
 	Events events.EventRecorder
 
 	Engine Engine
-	Store  Store
-	Plans  planstore.Plans
+	Store  state.OperatorStore
 	Leases Leases
 	Views  Views
 
@@ -93,21 +91,6 @@ type Engine interface {
 	// Unchanged reports whether a mark that Remember left says that all is applied.
 	Unchanged(ctx context.Context, request engine.UnchangedRequest) (serial int64, unchanged bool, err error)
 	Remember(ctx context.Context, partition string, store state.Marks, owner string, p *plan.Plan) error
-}
-
-// Store is a state store with the ownership of partitions.
-type Store interface {
-	state.Store
-	state.Marks
-	Partitions
-	EnsurePartition(ctx context.Context, partition, namespace, name string) error
-	ClaimStackNames(ctx context.Context, partition, namespace string, names []string) error
-	// DeletePartition ends the partition if its serial is still this one, or if it is
-	// ended or was never made; it reports whether it is ended.
-	DeletePartition(ctx context.Context, partition string, serial int64, why state.Ending) (bool, error)
-	// UnderPlan is the store for a run of a recorded plan: what is ahead of a change of the
-	// world is let through only while that record runs, unaltered (AP-25).
-	UnderPlan(planID, hash string) state.Store
 }
 
 // Leases makes the locks of Stacks.

@@ -153,7 +153,7 @@ func (r *Reconciler) recordResult(ctx context.Context, n *run, result *engine.Re
 		if n.handedOver(runErr) {
 			reason = handedOver
 		}
-		_, err := r.Plans.Advance(ctx, sc.partition(), n.record.ID, []state.PlanStatus{state.PlanApplying}, to, reason, n.lock.fence())
+		_, err := r.Store.Plans().Advance(ctx, sc.partition(), n.record.ID, []state.PlanStatus{state.PlanApplying}, to, reason, n.lock.fence())
 		note("record the plan", err)
 	}
 	going := n.operation == operationDestroy && runErr == nil // and its view with it

@@ -10,16 +10,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/lease"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/planstore"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/secrets"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
 // Config is what a reconciler is made from, beside a manager.
 type Config struct {
 	Engine  Engine
-	State   State
-	Plans   planstore.Plans
+	State   state.OperatorStore
 	Metrics *Metrics
 	Fuel    int64 // step budget of an evaluation; 0 takes the engine's default
 	Memory  int64 // bytes that the values of an evaluation may take; 0 takes the engine's default
@@ -44,14 +43,6 @@ const DefaultSealingKey = secrets.DefaultSealingKey
 
 // ErrSealingKey is in the chain of an error about those keys that only a person can mend.
 var ErrSealingKey = secrets.ErrSealingKey
-
-// State is a shared state store: the rows and epochs of partitions, and which key they are
-// sealed with.
-type State interface {
-	Store
-	lease.Epochs
-	secrets.Records
-}
 
 // Locks says how the Leases of Stacks are kept; a zero time takes its default.
 type Locks struct {
@@ -90,7 +81,7 @@ func Setup(mgr ctrl.Manager, c Config) (*Reconciler, error) {
 	}
 	r := New(Reconciler{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Events: mgr.GetEventRecorder(reporter),
-		Engine: c.Engine, Store: c.State, Plans: c.Plans, Leases: leases,
+		Engine: c.Engine, Store: c.State, Leases: leases,
 		Views:   &planview.Publisher{Client: mgr.GetClient(), Live: mgr.GetAPIReader()},
 		Secrets: sessions,
 		Folders: c.Folders, Retention: c.Retention,

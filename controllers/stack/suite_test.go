@@ -36,9 +36,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/planstore"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/engine/state/postgres"
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 	"github.com/atlantide-org/atlantide-operator/providers"
@@ -153,8 +153,7 @@ type operator struct {
 type settings struct {
 	provider func(providers.Provider) providers.Provider
 	engine   func(Engine) Engine
-	state    func(State) State
-	plans    func(planstore.Plans) planstore.Plans
+	state    func(state.OperatorStore) state.OperatorStore
 	log      func(*reconcile.Request) logr.Logger // nil = none
 	locks    func(*Locks)
 	config   func(*Config)
@@ -175,8 +174,7 @@ func (l *land) operate(change ...func(*settings)) *operator {
 	set := settings{
 		provider: func(p providers.Provider) providers.Provider { return p },
 		engine:   func(e Engine) Engine { return e },
-		state:    func(s State) State { return s },
-		plans:    func(p planstore.Plans) planstore.Plans { return p },
+		state:    func(s state.OperatorStore) state.OperatorStore { return s },
 		locks:    func(*Locks) {},
 		config:   func(*Config) {},
 	}
@@ -196,7 +194,7 @@ func (l *land) operate(change ...func(*settings)) *operator {
 	store, err := postgres.Open(context.Background(), l.dsn, postgres.Options{
 		Installation: l.install, Timeout: 5 * time.Second,
 		Observe: func(kind string) {
-			if kind == postgres.ObserveWrite {
+			if kind == state.ObserveWrite {
 				o.writes.Add(1)
 				o.metrics.StateWrites.Inc()
 			} else {
@@ -216,7 +214,7 @@ func (l *land) operate(change ...func(*settings)) *operator {
 	skip := true
 	wiring := Config{
 		Engine: set.engine(&engine.Engine{Registry: registry, Now: time.Now, NewID: uuid.NewString, DrainGrace: 10 * time.Second}),
-		State:  set.state(store), Plans: set.plans(store.Plans()), Metrics: o.metrics,
+		State:  set.state(store), Metrics: o.metrics,
 		Jitter:     func(d time.Duration) time.Duration { return min(d, time.Second) }, // nobody wants to wait
 		Locks:      leaseLocks,
 		Folders:    files.Folders(),
@@ -239,7 +237,7 @@ func (l *land) operate(change ...func(*settings)) *operator {
 		if err := <-ended; err != nil {
 			l.Errorf("the manager ended with %v", err)
 		}
-		store.Close()
+		_ = store.Close()
 	})
 	l.Cleanup(o.stop)
 	return o
@@ -458,7 +456,7 @@ func (l *land) direct() *postgres.Store {
 	l.Helper()
 	store, err := postgres.Open(l.Context(), l.dsn, postgres.Options{Installation: l.install})
 	l.Expect(err).NotTo(gomega.HaveOccurred())
-	l.Cleanup(store.Close)
+	l.Cleanup(func() { _ = store.Close() })
 	return store
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"strings"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -15,22 +14,6 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
-
-// Partitions tells of all partitions of the installation, and forgets those that nobody
-// owns. A Stack whose finalizer was taken away leaves one that lives: it has vanished.
-type Partitions interface {
-	// Partition is nil if there is none of this id; one of another installation is a
-	// state.ErrForeignInstallation.
-	Partition(ctx context.Context, partition string) (*state.Partition, error)
-	// PartitionsNamed are those of a namespace and name that live or whose Stack has vanished.
-	PartitionsNamed(ctx context.Context, namespace, name string) ([]state.Partition, error)
-	LivePartitions(ctx context.Context, after string, limit int) ([]state.Partition, error)
-	Orphans(ctx context.Context, namespace string, limit int) ([]state.Partition, error)
-	OrphansBefore(ctx context.Context, before time.Time, limit int) ([]state.Partition, error)
-	// PurgePartition forgets what an ended partition of the namespace records; one that
-	// lives is a user error and loses nothing.
-	PurgePartition(ctx context.Context, partition, namespace string) (state.Purged, error)
-}
 
 func ownerOf(p *state.Partition) (types.NamespacedName, types.UID) {
 	return types.NamespacedName{Namespace: p.Namespace, Name: p.Name}, types.UID(p.ID)

@@ -209,7 +209,7 @@ func TestLiveStackIsNotEnded(t *testing.T) {
 
 // endedStore is one whose partitions are ended by somebody else as soon as they were listed.
 type endedStore struct {
-	Store
+	state.OperatorStore
 	listed, now state.Partition
 }
 

@@ -1,9 +1,46 @@
 package state
 
 import (
+	"context"
 	"fmt"
 	"time"
 )
+
+// Partitions is the life cycle of the partitions of one installation: made, ended, purged.
+type Partitions interface {
+	// EnsurePartition makes the partition of a Stack unless it exists, and binds it to the
+	// installation for good. It fails with ErrForeignInstallation or ErrPartitionDeleted.
+	EnsurePartition(ctx context.Context, partition, namespace, name string) error
+	// ClaimStackNames makes the partition the owner of exactly these in-config stack names
+	// of its namespace, beside names that it has recorded rows under. A name that another
+	// partition owns is a user error that changes nothing (ST-18).
+	ClaimStackNames(ctx context.Context, partition, namespace string, names []string) error
+	// DeletePartition ends a partition whose serial is still the one that its caller looked
+	// at, and reports whether it is ended: a write that lands in between wins, and the
+	// caller looks again. Ended, it is marked deleted under a new epoch, which fences
+	// whoever still writes; its stack names, outputs and plans go. Rows and pending
+	// destroys of orphaned resources stay as the record of what was left behind, and why it
+	// ended is kept. A partition that does not exist, or was deleted before, is ended at any serial.
+	DeletePartition(ctx context.Context, partition string, serial int64, why Ending) (ended bool, err error)
+	// PurgePartition forgets all that an ended partition of the namespace records, except its id,
+	// which is never reused. It may be repeated. A live partition is a user error and loses nothing.
+	PurgePartition(ctx context.Context, partition, namespace string) (Purged, error)
+	// Partition is one partition, nil if there is none of this id; one of another installation
+	// is a ErrForeignInstallation.
+	Partition(ctx context.Context, partition string) (*Partition, error)
+	// PartitionsNamed are those of a namespace and name that live or whose Stack has vanished.
+	// Those that were let go are left out: they grow in number with every Stack of the name, and
+	// would take the place of the ones that matter.
+	PartitionsNamed(ctx context.Context, namespace, name string) ([]Partition, error)
+	// LivePartitions pages through those that are not ended, by id; after is "" for the first page.
+	LivePartitions(ctx context.Context, after string, limit int) ([]Partition, error)
+	// Orphans lists the orphaned partitions of a namespace, the latest first.
+	Orphans(ctx context.Context, namespace string, limit int) ([]Partition, error)
+	// OrphansBefore lists those of all namespaces that were orphaned before a time, the oldest first.
+	OrphansBefore(ctx context.Context, before time.Time, limit int) ([]Partition, error)
+	// Unowned returns those of ids, malformed ones included, that name no live partition of the namespace.
+	Unowned(ctx context.Context, namespace string, ids []string) (unowned []string, err error)
+}
 
 // Ending is why a partition was ended.
 type Ending string

@@ -35,6 +35,9 @@ type Plans interface {
 	Advance(ctx context.Context, partition, planID string, from []PlanStatus, to PlanStatus, reason string, fence *model.Fence) (bool, error)
 }
 
+// MaxPlanSize bounds body and text of a proposed plan together, in bytes.
+const MaxPlanSize = 64 << 20
+
 // PlanStatus is what became of a plan (AP-4).
 type PlanStatus string
 

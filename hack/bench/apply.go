@@ -50,7 +50,7 @@ func newSite(ctx context.Context, c *compiler, dsn string) (*site, error) {
 }
 
 func (s *site) observe(kind string) {
-	if kind == postgres.ObserveWrite {
+	if kind == state.ObserveWrite {
 		s.writes.Add(1)
 	} else {
 		s.queries.Add(1)

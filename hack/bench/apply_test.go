@@ -25,7 +25,7 @@ func workshop(t testing.TB, dsn, name string, nodes int) (*site, *ir.Compilation
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(s.store.Close)
+	t.Cleanup(func() { _ = s.store.Close() })
 	w := fromFile(name, nodes)
 	compilation, err := c.compilation(&w)
 	if err != nil {

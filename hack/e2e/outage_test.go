@@ -91,7 +91,7 @@ func newOutage(t *testing.T, backoff func(int) (time.Duration, bool)) *outage {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(store.Close)
+	t.Cleanup(func() { _ = store.Close() })
 	o := &outage{T: t, server: server, store: store, partition: uuid.NewString(),
 		work: &midway{Provider: local.NewTenants(t.TempDir(), local.Quota{}), at: fleet / 3, creates: map[string][]string{}}}
 	if err := store.EnsurePartition(t.Context(), o.partition, namespace, "fleet"); err != nil {

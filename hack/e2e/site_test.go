@@ -41,7 +41,7 @@ func newDatabase(t *testing.T) database {
 	if d.store, err = openStore(t.Context(), d.dsn); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(d.store.Close)
+	t.Cleanup(func() { _ = d.store.Close() })
 	return d
 }
 

@@ -54,7 +54,7 @@ func newWorld(t *testing.T) *world {
 	var err error
 	w.store, err = postgres.Open(t.Context(), devenv.Database(t), postgres.Options{Installation: "test"})
 	w.Expect(err).NotTo(HaveOccurred())
-	t.Cleanup(w.store.Close)
+	t.Cleanup(func() { _ = w.store.Close() })
 	w.Expect(w.store.EnsurePartition(t.Context(), string(w.uid), w.stack.Namespace, w.stack.Name)).To(Succeed())
 
 	config := devenv.Cluster(t).RESTConfig
@@ -242,7 +242,7 @@ func once(verb string, fault func() error) func(string) error {
 
 // epochs is a state store whose steps can be replaced.
 type epochs struct {
-	Epochs
+	state.Epochs
 	mint  func() error
 	claim func(claim func() error) error
 }

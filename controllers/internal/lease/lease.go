@@ -9,7 +9,6 @@
 package lease
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"sync"
@@ -24,6 +23,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
 // Defaults of the operator; all are flags (design.md).
@@ -33,22 +33,11 @@ const (
 	DefaultGrace = 10 * time.Second
 )
 
-// Epochs is what a lock needs of the state store.
-type Epochs interface {
-	// Mint makes an epoch larger than any before it.
-	Mint(ctx context.Context, partition string) (int64, error)
-	// Claim makes the fence the partition's; a newer claim is a LockError, the same
-	// claim again succeeds.
-	Claim(ctx context.Context, partition string, fence model.Fence, leaseUID string, transitions int32) error
-	// ClearHolder ends the fence if it is still the partition's.
-	ClearHolder(ctx context.Context, partition string, fence model.Fence) error
-}
-
 // Options of Leases.
 type Options struct {
 	Client    coordination.LeasesGetter // with a rate limiter of its own; see NewClient
 	Namespace string                    // the operator's
-	Epochs    Epochs
+	Epochs    state.Epochs
 	Identity  string // of the process, "{pod}_{pod UID}"
 
 	TTL   time.Duration // how long a lease lasts without a renewal; 0 = DefaultTTL

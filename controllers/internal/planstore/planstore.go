@@ -15,9 +15,6 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Plans is the part of a state store that this package is about.
-type Plans = state.Plans
-
 // Record makes the record of a plan (operator.md O-1): seen is what was current before
 // the head was read, by who planned.
 func Record(p *plan.Plan, head state.Head, seen *state.PlanRecord, by string) (*state.PlanRecord, error) {

@@ -19,6 +19,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
 // Keys of the Secret's data (SC-22).
@@ -34,22 +35,11 @@ const maxKeys = 64
 // can mend; an operator that gets it is not ready.
 var ErrSealingKey = errors.New("the sealing key is not usable")
 
-// Records keeps which key an installation seals with, beside what is sealed with it.
-type Records interface {
-	// SealingKey is the id of the recorded key, "" before the first.
-	SealingKey(ctx context.Context) (string, error)
-	// RecordSealingKey records another one if the recorded one is still was, and reports
-	// whether it did.
-	RecordSealingKey(ctx context.Context, was, id string) (bool, error)
-	// HoldsKeyed reports whether anything recorded needs a key.
-	HoldsKeyed(ctx context.Context) (bool, error)
-}
-
 // sealing is the operator's keys: one Secret of its own namespace (SC-22).
 type sealing struct {
 	secrets         typedcorev1.SecretInterface
 	namespace, name string
-	records         Records
+	records         state.SealingKeys
 	rand            io.Reader
 
 	mu    sync.Mutex

@@ -20,6 +20,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
 // DefaultSealingKey is the name of the Secret with the operator's keys unless a flag says
@@ -31,11 +32,11 @@ const DefaultAccount = "default"
 
 // Options of Sessions.
 type Options struct {
-	Config     *rest.Config // of the operator's own account, which may impersonate those of Stacks
-	Namespace  string       // the operator's, where its keys are
-	SealingKey string       // name of the Secret with the keys; "" = DefaultSealingKey
-	Records    Records      // of which key is in use
-	Rand       io.Reader    // of a key that is made; nil = crypto/rand
+	Config     *rest.Config      // of the operator's own account, which may impersonate those of Stacks
+	Namespace  string            // the operator's, where its keys are
+	SealingKey string            // name of the Secret with the keys; "" = DefaultSealingKey
+	Records    state.SealingKeys // of which key is in use
+	Rand       io.Reader         // of a key that is made; nil = crypto/rand
 }
 
 // Sessions begins the secrets of reconciles. It is safe for concurrent use.

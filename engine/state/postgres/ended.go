@@ -36,8 +36,7 @@ func (s *Store) partitions(ctx context.Context, what, condition string, args ...
 	return found, err
 }
 
-// Partition is one partition, nil if there is none of this id; one of another installation
-// is a state.ErrForeignInstallation.
+// Partition implements state.Partitions.
 func (s *Store) Partition(ctx context.Context, partition string) (*state.Partition, error) {
 	id, err := parsePartition(partition)
 	if err != nil {
@@ -59,16 +58,13 @@ func (s *Store) Partition(ctx context.Context, partition string) (*state.Partiti
 	})
 }
 
-// PartitionsNamed are those of a namespace and name that live or whose Stack has vanished.
-// Those that were let go are left out: they grow in number with every Stack of the name, and
-// would take the place of the ones that matter.
+// PartitionsNamed implements state.Partitions.
 func (s *Store) PartitionsNamed(ctx context.Context, namespace, name string) ([]state.Partition, error) {
 	return s.partitions(ctx, "read the partitions of a name", `and p.namespace = $2 and p.name = $3
 		and (p.deleted_at is null or p.ended_by = 'vanished') order by p.created_at, p.id limit 100`, namespace, name)
 }
 
-// LivePartitions are at most so many of those that are not ended, in the order of their
-// ids, from behind one of them on ("" = the first).
+// LivePartitions implements state.Partitions.
 func (s *Store) LivePartitions(ctx context.Context, after string, limit int) ([]state.Partition, error) {
 	from := uuid.UUID{}
 	if after != "" {
@@ -80,22 +76,19 @@ func (s *Store) LivePartitions(ctx context.Context, after string, limit int) ([]
 	return s.partitions(ctx, "read the partitions that live", "and p.deleted_at is null and p.id > $2 order by p.id limit $3", from, limit)
 }
 
-// Orphans are at most so many of those of a namespace that nobody owns and that are
-// recorded still, the last one first.
+// Orphans implements state.Partitions.
 func (s *Store) Orphans(ctx context.Context, namespace string, limit int) ([]state.Partition, error) {
 	return s.partitions(ctx, "read the orphans of a namespace", `and p.namespace = $2 and p.ended_by in ('orphaned', 'vanished')
 		order by p.deleted_at desc, p.id limit $3`, namespace, limit)
 }
 
-// OrphansBefore are at most so many of all that were orphaned before a time, the first one
-// first.
+// OrphansBefore implements state.Partitions.
 func (s *Store) OrphansBefore(ctx context.Context, before time.Time, limit int) ([]state.Partition, error) {
 	return s.partitions(ctx, "read old orphans", `and p.ended_by in ('orphaned', 'vanished') and p.deleted_at < $2
 		order by p.deleted_at, p.id limit $3`, before, limit)
 }
 
-// Unowned are those of some ids that are no partition that lives in the namespace. An id
-// that is no UUID is one of them.
+// Unowned implements state.Partitions.
 func (s *Store) Unowned(ctx context.Context, namespace string, ids []string) (unowned []string, err error) {
 	err = s.read(ctx, "look for orphans", func(ctx context.Context) error {
 		rows, err := s.pool.Query(asQuery(ctx), `select t.id from unnest($3::text[]) as t(id) where not exists (
@@ -112,10 +105,8 @@ func (s *Store) Unowned(ctx context.Context, namespace string, ids []string) (un
 // purgeBatch is how many rows one statement of a purge deletes: none holds locks for long.
 const purgeBatch = 1000
 
-// PurgePartition forgets all that an ended partition of a namespace records; that it was
-// there stays known, so that its id is never another's. It can be repeated, whatever came
-// in between. A partition that lives is a user error and loses nothing: every statement
-// looks again, under the lock of the partition's row.
+// PurgePartition implements state.Partitions. Every statement checks again, under the lock of
+// the partition's row, that it is ended.
 func (s *Store) PurgePartition(ctx context.Context, partition, namespace string) (state.Purged, error) {
 	purged := state.Purged{Resources: map[string]int{}}
 	id, err := parsePartition(partition)

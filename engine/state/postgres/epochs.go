@@ -12,8 +12,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Mint makes a new epoch, larger than any before it; it is worth nothing until it is
-// claimed (LS-7).
+// Mint implements state.Epochs.
 func (s *Store) Mint(ctx context.Context, partition string) (epoch int64, err error) {
 	id, err := parsePartition(partition)
 	if err != nil {
@@ -33,10 +32,7 @@ func (s *Store) Mint(ctx context.Context, partition string) (epoch int64, err er
 	return epoch, err
 }
 
-// Claim makes the fence the partition's: from its return on, no write of an earlier
-// epoch commits (LS-16). It refuses, with a LockError, an epoch that is not newer than
-// the claimed one and an acquisition of the same lease object that is not later
-// (LS-7). Claiming the same fence again succeeds: a lost answer may be asked for again.
+// Claim implements state.Epochs.
 func (s *Store) Claim(ctx context.Context, partition string, fence model.Fence, leaseUID string, transitions int32) error {
 	id, err := parsePartition(partition)
 	if err != nil {
@@ -59,8 +55,7 @@ func (s *Store) Claim(ctx context.Context, partition string, fence model.Fence, 
 	})
 }
 
-// ClearHolder ends the fence without starting another; one that is not the
-// partition's any more is left alone (LS-10).
+// ClearHolder implements state.Epochs.
 func (s *Store) ClearHolder(ctx context.Context, partition string, fence model.Fence) error {
 	id, err := parsePartition(partition)
 	if err != nil {

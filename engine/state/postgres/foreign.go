@@ -26,10 +26,10 @@ func foreignParameters() []string {
 	}
 }
 
-// CheckForeign refuses a DSN that somebody else wrote, in the file of a project, when it may
+// checkForeign refuses a DSN that somebody else wrote, in the file of a project, when it may
 // open files. elsewhere says where one's own DSN goes. Nothing is opened for a DSN that is
 // refused, and none is repeated.
-func CheckForeign(dsn, file, elsewhere string) error {
+func checkForeign(dsn, file, elsewhere string) error {
 	_, err := pgconn.ParseConfigWithOptions(dsn, pgconn.ParseConfigOptions{ConnStringAllowedKeys: foreignParameters()})
 	if err == nil {
 		return nil

@@ -44,7 +44,7 @@ func counted(t testing.TB, dsn string) (*Store, *atomic.Int64) {
 	commits := &atomic.Int64{}
 	return open(t, dsn, func(o *Options) {
 		o.Observe = func(kind string) {
-			if kind == ObserveWrite {
+			if kind == state.ObserveWrite {
 				commits.Add(1)
 			}
 		}

@@ -9,10 +9,9 @@ func TestLabel(t *testing.T) {
 		{"host=db.test user=me password=hunter2", "a", "postgres://db.test/a", "the other way to write a DSN"},
 		{"host=/run/postgresql user=me", "a", "postgres://localhost/a", "the path of a socket says nothing"},
 		{"postgres://me:hunter2@[::1]:6543/x", "a", "postgres://[::1]:6543/a", "an address of version 6 stays apart from its port"},
-		{"postgres://me:hunter2@%zz", "a", "postgres://unknown/a", "what cannot be read is not repeated"},
 	}
 	for _, test := range tests {
-		if got := Label(test.dsn, test.schema); got != test.want {
+		if got := open(t, test.dsn, func(o *Options) { o.Schema = test.schema }).Label(); got != test.want {
 			t.Errorf("Label(%q) = %q, want %q: %s", test.dsn, got, test.want, test.reason)
 		}
 	}

@@ -5,11 +5,7 @@ import (
 	"errors"
 
 	"github.com/jackc/pgx/v5"
-
-	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
-
-var _ state.Marks = (*Store)(nil)
 
 // Mark implements state.Marks.
 func (s *Store) Mark(ctx context.Context, partition string, serial int64, mark string) error {

@@ -151,7 +151,7 @@ func TestNewerSchema(t *testing.T) {
 	}
 
 	reads := []string{"Load", "Serial", "Holds", "Checks", "Marked", "SealingKey", "HoldsKeyed", "Partition", "PartitionsNamed", "LivePartitions", "Orphans", "OrphansBefore",
-		"Unowned", "Plans.Current", "Plans", "Close"}
+		"Unowned", "Plans.Current", "Plans", "Close", "Label"}
 	for prefix, value := range map[string]any{"": running, "Plans.": running.Plans()} {
 		for m := range reflect.TypeOf(value).Methods() {
 			if name := prefix + m.Name; methods[name] == nil && !slices.Contains(reads, name) {

@@ -13,9 +13,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// EnsurePartition makes the partition of the Stack of this namespace and name unless it is there, and binds it to the store's
-// installation for good. One that belongs to another installation is refused (6.10),
-// one that was deleted stays so. Nothing is written where nothing is to be done.
+// EnsurePartition implements state.Partitions.
 func (s *Store) EnsurePartition(ctx context.Context, partition, namespace, name string) error {
 	id, err := parsePartition(partition)
 	if err != nil {
@@ -61,12 +59,7 @@ func (s *Store) checkPartition(ctx context.Context, id uuid.UUID) (found bool, e
 	}
 }
 
-// DeletePartition ends a partition whose serial is still the one that its caller looked
-// at, and reports whether it is ended: a write that lands in between wins, and the
-// caller looks again. Ended, it is marked deleted under a new epoch, which fences
-// whoever still writes; its stack names, outputs and plans go. Rows and pending
-// destroys of orphaned resources stay as the record of what was left behind, and why it
-// ended is kept. A partition that does not exist, or was deleted before, is ended at any serial.
+// DeletePartition implements state.Partitions.
 func (s *Store) DeletePartition(ctx context.Context, partition string, serial int64, why state.Ending) (ended bool, err error) {
 	id, err := parsePartition(partition)
 	if err != nil {
@@ -101,9 +94,7 @@ func (s *Store) DeletePartition(ctx context.Context, partition string, serial in
 	return ended, err
 }
 
-// ClaimStackNames makes the partition the owner of exactly these in-config stack names
-// of its namespace, beside names that it has recorded rows under. A name that another
-// partition owns is a user error that changes nothing (ST-18).
+// ClaimStackNames implements state.Partitions.
 func (s *Store) ClaimStackNames(ctx context.Context, partition, namespace string, names []string) error {
 	id, err := parsePartition(partition)
 	if err != nil {

@@ -13,19 +13,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// maxPlanBody bounds what one plan may store.
-const maxPlanBody = 64 << 20
+// planRecords implements state.Plans.
+type planRecords struct{ store *Store }
 
-// Plans keeps the plan records in the same database.
-type Plans struct{ store *Store }
-
-var _ state.Plans = Plans{}
-
-// Plans is the plan records of the store.
-func (s *Store) Plans() Plans { return Plans{store: s} }
+// Plans implements state.OperatorStore.
+func (s *Store) Plans() state.Plans { return planRecords{store: s} }
 
 // Current implements state.Plans; it is one indexed query.
-func (p Plans) Current(ctx context.Context, partition string) (record *state.PlanRecord, err error) {
+func (p planRecords) Current(ctx context.Context, partition string) (record *state.PlanRecord, err error) {
 	id, err := parsePartition(partition)
 	if err != nil {
 		return nil, err
@@ -38,7 +33,7 @@ func (p Plans) Current(ctx context.Context, partition string) (record *state.Pla
 }
 
 // Propose implements state.Plans.
-func (p Plans) Propose(ctx context.Context, partition string, proposed *state.PlanRecord) (record *state.PlanRecord, err error) {
+func (p planRecords) Propose(ctx context.Context, partition string, proposed *state.PlanRecord) (record *state.PlanRecord, err error) {
 	id, err := parsePartition(partition)
 	if err != nil {
 		return nil, err
@@ -158,15 +153,15 @@ func checkProposal(p *state.PlanRecord) error {
 	if p.Status != state.PlanErrored && (p.ChangesetDigest == "" || p.Body == nil) {
 		return refuse("it has no changeset digest or no body")
 	}
-	if len(p.Body)+len(p.Text) > maxPlanBody {
-		return stateError(model.ClassUser, nil, fmt.Sprintf("a plan is larger than %d MiB: split the config into several Stacks", maxPlanBody>>20))
+	if len(p.Body)+len(p.Text) > state.MaxPlanSize {
+		return stateError(model.ClassUser, nil, fmt.Sprintf("a plan is larger than %d MiB: split the config into several Stacks", state.MaxPlanSize>>20))
 	}
 	return checkText("the plan", p.Text, p.Reason, p.CreatedBy, p.InputsDigest, p.PolicyDigest, p.ChangesetDigest,
 		p.Head.UID, p.Head.SourceKind, p.Head.SourceRef, p.Head.Revision, p.Head.ArtifactDigest)
 }
 
 // Advance implements state.Plans.
-func (p Plans) Advance(ctx context.Context, partition, planID string, from []state.PlanStatus, to state.PlanStatus, reason string, fence *model.Fence) (advanced bool, err error) {
+func (p planRecords) Advance(ctx context.Context, partition, planID string, from []state.PlanStatus, to state.PlanStatus, reason string, fence *model.Fence) (advanced bool, err error) {
 	id, err := parsePartition(partition)
 	if err != nil {
 		return false, err
@@ -192,7 +187,7 @@ func (p Plans) Advance(ctx context.Context, partition, planID string, from []sta
 	return advanced, err
 }
 
-func (p Plans) advance(ctx context.Context, what string, id, plan uuid.UUID, from []state.PlanStatus, to state.PlanStatus, reason string, fence *model.Fence) (bool, error) {
+func (p planRecords) advance(ctx context.Context, what string, id, plan uuid.UUID, from []state.PlanStatus, to state.PlanStatus, reason string, fence *model.Fence) (bool, error) {
 	var epoch *int64
 	var holder *string
 	if fence != nil {

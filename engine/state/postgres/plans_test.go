@@ -33,7 +33,7 @@ func proposal(seen, objectGeneration int64, digest string) *state.PlanRecord {
 type planFixture struct {
 	testing.TB
 	*Store
-	plans     Plans
+	plans     state.Plans
 	partition string
 }
 
@@ -348,7 +348,7 @@ func TestProposalIsChecked(t *testing.T) {
 		"not a beginning":        func(p *state.PlanRecord) { p.Status = state.PlanApplied },
 		"id is not a UUID":       func(p *state.PlanRecord) { p.ID = "plan-1" },
 		"text cannot be stored":  func(p *state.PlanRecord) { p.Text = "a\x00b" },
-		"larger than the limit":  func(p *state.PlanRecord) { p.Body = make([]byte, maxPlanBody+1) },
+		"larger than the limit":  func(p *state.PlanRecord) { p.Body = make([]byte, state.MaxPlanSize+1) },
 		"broken UTF-8 in reason": func(p *state.PlanRecord) { p.Reason = "\xff" },
 	} {
 		p := proposal(0, 1, "d1")

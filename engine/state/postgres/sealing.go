@@ -7,8 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// SealingKey is the id of the key that the installation seals with, as it was recorded;
-// "" before the first.
+// SealingKey implements state.SealingKeys.
 func (s *Store) SealingKey(ctx context.Context) (id string, err error) {
 	err = s.read(ctx, "read which sealing key is in use", func(ctx context.Context) error {
 		err := s.pool.QueryRow(asQuery(ctx), "select key_id from sealing_keys where installation = $1", s.options.Installation).Scan(&id)
@@ -20,8 +19,7 @@ func (s *Store) SealingKey(ctx context.Context) (id string, err error) {
 	return id, err
 }
 
-// RecordSealingKey records the id of the key that the installation seals with from now on,
-// if what is recorded is still was; "" is none. It reports whether it did.
+// RecordSealingKey implements state.SealingKeys.
 func (s *Store) RecordSealingKey(ctx context.Context, was, id string) (recorded bool, err error) {
 	err = s.do(ctx, "record which sealing key is in use", func(ctx context.Context) error {
 		statement := `update sealing_keys set key_id = $3, recorded_at = now() where installation = $1 and key_id = $2
@@ -42,8 +40,7 @@ func (s *Store) RecordSealingKey(ctx context.Context, was, id string) (recorded 
 	return recorded, err
 }
 
-// HoldsKeyed reports whether anything that the installation recorded needs its sealing key:
-// a sealed value, or the digest of a secret. It reads everything.
+// HoldsKeyed implements state.SealingKeys.
 func (s *Store) HoldsKeyed(ctx context.Context) (holds bool, err error) {
 	err = s.read(ctx, "look for what needs the sealing key", func(ctx context.Context) error {
 		return s.pool.QueryRow(asQuery(ctx), `

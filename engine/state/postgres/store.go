@@ -28,12 +28,6 @@ import (
 // DefaultSchema is where the tables are unless Options say otherwise.
 const DefaultSchema = "atlantide"
 
-// Kinds of statements that Options.Observe is told.
-const (
-	ObserveQuery = "query"
-	ObserveWrite = "write"
-)
-
 // Options of a Store.
 type Options struct {
 	Schema string // "" = DefaultSchema
@@ -61,7 +55,7 @@ type Options struct {
 // DefaultLockSkewMargin is the margin of a command line.
 const DefaultLockSkewMargin = 30 * time.Second
 
-// Store is a state.Store and what its owner needs beside it. It is safe for
+// Store implements state.Backend and state.OperatorStore. It is safe for
 // concurrent use, connects when it is first asked, and recovers by itself from an
 // outage: an operation fails with state.ErrUnavailable meanwhile.
 type Store struct {
@@ -75,8 +69,8 @@ type Store struct {
 }
 
 var (
-	_ state.Store = (*Store)(nil)
-	_ state.Locks = (*Store)(nil)
+	_ state.Backend       = (*Store)(nil)
+	_ state.OperatorStore = (*Store)(nil)
 )
 
 // Open checks the DSN and returns a store; it does not connect. The error of a DSN
@@ -163,10 +157,12 @@ func session(schema string, further map[string]string) func(context.Context, *pg
 }
 
 // Close ends all connections and waits for the operations that use them.
-func (s *Store) Close() { s.pool.Close() }
+func (s *Store) Close() error {
+	s.pool.Close()
+	return nil
+}
 
-// Check asks the store whether it can be used: one query. An operator that gets
-// state.ErrNewerSchema is not ready; any other error is an outage that passes.
+// Check implements state.OperatorStore.
 func (s *Store) Check(ctx context.Context) error {
 	return s.do(ctx, "check the state store", s.writable)
 }
@@ -289,11 +285,11 @@ func clip(s string) string {
 type observeKey struct{}
 
 func asQuery(ctx context.Context) context.Context {
-	return context.WithValue(ctx, observeKey{}, ObserveQuery)
+	return context.WithValue(ctx, observeKey{}, state.ObserveQuery)
 }
 
 func asWrite(ctx context.Context) context.Context {
-	return context.WithValue(ctx, observeKey{}, ObserveWrite)
+	return context.WithValue(ctx, observeKey{}, state.ObserveWrite)
 }
 
 // observer counts statements where they leave the process. Only what an operation

@@ -34,7 +34,7 @@ func open(t testing.TB, dsn string, change ...func(*Options)) *Store {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(s.Close)
+	t.Cleanup(func() { _ = s.Close() })
 	return s
 }
 
@@ -199,7 +199,7 @@ func TestCosts(t *testing.T) {
 	var queries, writes atomic.Int64
 	s := open(t, devenv.Database(t), func(o *Options) {
 		o.Observe = func(kind string) {
-			if kind == ObserveWrite {
+			if kind == state.ObserveWrite {
 				writes.Add(1)
 			} else {
 				queries.Add(1)

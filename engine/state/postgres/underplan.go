@@ -11,11 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state/group"
 )
 
-// UnderPlan is the store for a run of a recorded plan. What is ahead of a change of the
-// world, in a write or as the probe, is let through only while this record is the current
-// one of its partition: being applied under the run's own epoch, with the body that has
-// this hash (AP-25, LS-15). Else it is a PlanDriftError, and nothing was done. What says
-// how a call ended is recorded all the same.
+// UnderPlan implements state.OperatorStore.
 func (s *Store) UnderPlan(planID, hash string) state.Store {
 	u := underPlan{Store: s, plan: &runningPlan{id: planID, hash: hash}}
 	u.group = group.New(func(ctx context.Context, partition string, fence model.Fence, batch state.Batch) error {

@@ -89,7 +89,7 @@ func TestUnderPlanCosts(t *testing.T) {
 	var queries, writes atomic.Int64
 	s := open(t, dsn, func(o *Options) {
 		o.Observe = func(kind string) {
-			if kind == ObserveWrite {
+			if kind == state.ObserveWrite {
 				writes.Add(1)
 			} else {
 				queries.Add(1)

@@ -45,7 +45,7 @@ type Options struct {
 	Observe func()
 }
 
-// Store implements state.Store and state.Locks. It is safe for concurrent use.
+// Store implements state.Backend. It is safe for concurrent use.
 type Store struct {
 	options Options
 	form    legacy.Form
@@ -61,10 +61,7 @@ type Store struct {
 	prepared statements // of db; nil before the first commit
 }
 
-var (
-	_ state.Store = (*Store)(nil)
-	_ state.Locks = (*Store)(nil)
-)
+var _ state.Backend = (*Store)(nil)
 
 // New is a store over the file. It touches nothing.
 func New(o Options) *Store {
@@ -85,6 +82,9 @@ func New(o Options) *Store {
 	s.group = group.New(s.commit)
 	return s
 }
+
+// Label implements state.Backend: the path of the file.
+func (s *Store) Label() string { return s.options.Path }
 
 // Close ends the use of the file.
 func (s *Store) Close() error {

@@ -1,0 +1,94 @@
+package state
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+)
+
+// Registry finds a store by its URL scheme. Each command lists the drivers that it links.
+type Registry []Driver
+
+// Driver opens one kind of store. Opening checks the settings and neither connects nor writes;
+// its errors never repeat the address, which may hold a password.
+type Driver struct {
+	// Schemes select the driver; the first is its name in messages. "" stands for an address
+	// that is no URL.
+	Schemes []string
+	Open    func(ctx context.Context, s Settings) (Backend, error)
+	// OpenOperator is nil if the store serves the command line only.
+	OpenOperator func(ctx context.Context, s Settings) (OperatorStore, error)
+}
+
+// Settings say which store to open and for whom. A driver ignores what its store has no use for.
+type Settings struct {
+	Address string // a URL, or what else the driver takes: a path, a connection string
+	// AddressFile is the project file that a remote Address was read from, "" if the user gave it.
+	// Anybody may have written that file, so its address must not make the driver open local files.
+	AddressFile string
+	// AddressVariable is the environment variable that a refusal of such an address recommends.
+	AddressVariable string
+	Schema          string // the part of a shared database to use; "" = the driver's default
+	Installation    string // owns the partitions that are made
+	// LockSkewMargin is how long an ended lock is still kept from others (ST-8a); nil = the
+	// driver's default.
+	LockSkewMargin *time.Duration
+
+	// Observe is told the kind of every request to a remote store. It may be nil and must not block.
+	Observe func(kind string)
+	// Backup keeps the state of an older release before it is converted (ST-23); nil = such a
+	// state is only read.
+	Backup func(ctx context.Context, s *Snapshot) error
+	// Imported converts the secrets in a state of release 0.3 (ST-22).
+	Imported func(ctx context.Context, s *Snapshot) error
+}
+
+// Kinds of requests that Settings.Observe is told.
+const (
+	ObserveQuery = "query"
+	ObserveWrite = "write"
+)
+
+// Open opens a store for the command line. An unknown scheme is a user's StateError.
+func (r Registry) Open(ctx context.Context, scheme string, s Settings) (Backend, error) {
+	d, err := r.find(scheme)
+	if err != nil {
+		return nil, err
+	}
+	return d.Open(ctx, s)
+}
+
+// OpenOperator is Open for the operator, among the stores that can serve it.
+func (r Registry) OpenOperator(ctx context.Context, scheme string, s Settings) (OperatorStore, error) {
+	able := slices.DeleteFunc(slices.Clone(r), func(d Driver) bool { return d.OpenOperator == nil })
+	d, err := able.find(scheme)
+	if err != nil {
+		return nil, err
+	}
+	return d.OpenOperator(ctx, s)
+}
+
+func (r Registry) find(scheme string) (Driver, error) {
+	var names []string
+	for _, d := range r {
+		if slices.Contains(d.Schemes, scheme) {
+			return d, nil
+		}
+		names = append(names, d.Schemes[0])
+	}
+	return Driver{}, model.Errorf(model.StateError, model.ClassUser,
+		"the state cannot be kept in a store of the scheme %+.20q; use one of: %s", scheme, strings.Join(names, ", "))
+}
+
+// SchemeOf is the scheme of an address of the form "scheme://…", else "". The rest is left to
+// the driver, which may accept more than net/url does.
+func SchemeOf(address string) string {
+	scheme, _, found := strings.Cut(address, "://")
+	if !found || strings.Trim(scheme, "abcdefghijklmnopqrstuvwxyz0123456789+-.") != "" {
+		return ""
+	}
+	return scheme
+}
