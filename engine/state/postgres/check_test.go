@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/atlantide-org/atlantide-operator/engine/state"
+	"github.com/atlantide-org/atlantide-operator/engine/state/statetest"
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
@@ -21,7 +22,7 @@ func TestChecks(t *testing.T) {
 		t.Fatal(err)
 	}
 	full := open(t, dsn)
-	newPartition(t, full)
+	statetest.NewPartition(t, full)
 	reader, off := *u, *u
 	role := "reader_" + strings.ReplaceAll(uuid.NewString(), "-", "")
 	reader.User = url.UserPassword(role, "reader")

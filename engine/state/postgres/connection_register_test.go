@@ -5,6 +5,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
+	"github.com/atlantide-org/atlantide-operator/engine/state/statetest"
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
@@ -12,9 +13,9 @@ import (
 // that there is fit for the next.
 func TestRefusedWriteLeavesTheConnection(t *testing.T) {
 	s := open(t, devenv.Database(t), func(o *Options) { o.MaxConns = 1 })
-	id := newPartition(t, s)
-	stale := take(t, s, id, "run-1")
-	current := take(t, s, id, "run-2")
+	id := statetest.NewPartition(t, s)
+	stale := statetest.TakeEpoch(t, s, id, "run-1")
+	current := statetest.TakeEpoch(t, s, id, "run-2")
 	batch := state.Batch{PutRows: []*state.Row{{ID: "s:local.Null:a", Type: "local.Null", Status: state.StatusCreated}}}
 	for range 3 {
 		wantKind(t, "a stale write", s.Commit(t.Context(), id, stale, batch), model.FencedWriteError)
@@ -31,8 +32,8 @@ func TestRefusedWriteLeavesTheConnection(t *testing.T) {
 // that stands.
 func TestUnreadableIsNotEmpty(t *testing.T) {
 	s := open(t, devenv.Database(t))
-	id := newPartition(t, s)
-	fence := take(t, s, id, "run-1")
+	id := statetest.NewPartition(t, s)
+	fence := statetest.TakeEpoch(t, s, id, "run-1")
 	s.Close()
 	if snapshot, err := s.Load(t.Context(), id); snapshot != nil || !model.IsKind(err, model.StateError) {
 		t.Errorf("loaded %+v, %v", snapshot, err)

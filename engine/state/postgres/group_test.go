@@ -12,6 +12,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
+	"github.com/atlantide-org/atlantide-operator/engine/state/statetest"
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
@@ -55,8 +56,8 @@ func counted(t testing.TB, dsn string) (*Store, *atomic.Int64) {
 func TestGroupCommit(t *testing.T) {
 	const nodes, parallelism = 10_000, 64
 	s, commits := counted(t, devenv.Database(t))
-	partition := newPartition(t, s)
-	fence := take(t, s, partition, "run")
+	partition := statetest.NewPartition(t, s)
+	fence := statetest.TakeEpoch(t, s, partition, "run")
 	commits.Store(0)
 	if err := createNodes(t.Context(), s, partition, fence, nodes, parallelism); err != nil {
 		t.Fatal(err)
@@ -89,8 +90,8 @@ func BenchmarkGroupCommit(b *testing.B) {
 	s, commits := counted(b, dsn)
 	sync := syncTime(b)
 	for b.Loop() {
-		partition := newPartition(b, s)
-		fence := take(b, s, partition, "run")
+		partition := statetest.NewPartition(b, s)
+		fence := statetest.TakeEpoch(b, s, partition, "run")
 		alone := lone(b, s, partition, fence)
 		commits.Store(0)
 		began := time.Now()

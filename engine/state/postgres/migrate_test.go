@@ -18,6 +18,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
+	"github.com/atlantide-org/atlantide-operator/engine/state/statetest"
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
@@ -86,12 +87,12 @@ func TestMigrateConcurrently(t *testing.T) {
 func TestNewerSchema(t *testing.T) {
 	dsn := devenv.Database(t)
 	running := open(t, dsn)
-	ctx, partition := t.Context(), newPartition(t, running)
-	first := take(t, running, partition, "first")
+	ctx, partition := t.Context(), statetest.NewPartition(t, running)
+	first := statetest.TakeEpoch(t, running, partition, "first")
 	if err := running.Commit(ctx, partition, first, state.Batch{PutRows: []*state.Row{{ID: "s:t:a"}}}); err != nil {
 		t.Fatal(err)
 	}
-	plan, err := running.Plans().Propose(ctx, partition, proposal(0, 1, "d"))
+	plan, err := running.Plans().Propose(ctx, partition, statetest.Proposal(0, 1, "d"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -128,7 +129,10 @@ func TestNewerSchema(t *testing.T) {
 		"PurgePartition":                       func() error { _, err := running.PurgePartition(ctx, partition, "team-a"); return err },
 		"ClaimStackNames":                      func() error { return running.ClaimStackNames(ctx, partition, "team-a", []string{"t"}) },
 		"ClaimStackNames of those it has":      func() error { return running.ClaimStackNames(ctx, partition, "team-a", []string{"s"}) },
-		"Plans.Propose":                        func() error { _, err := running.Plans().Propose(ctx, partition, proposal(1, 1, "other")); return err },
+		"Plans.Propose": func() error {
+			_, err := running.Plans().Propose(ctx, partition, statetest.Proposal(1, 1, "other"))
+			return err
+		},
 		"Plans.Advance without a fence": func() error {
 			_, err := running.Plans().Advance(ctx, partition, plan.ID, planned, state.PlanDiscarded, "", nil)
 			return err
@@ -191,7 +195,7 @@ func TestDroppedSchema(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := open(t, devenv.Database(t))
-			partition := newPartition(t, s)
+			partition := statetest.NewPartition(t, s)
 			exec(t, s, "drop schema atlantide cascade")
 			if err := use(s, partition); err != nil {
 				t.Fatal(err)
@@ -199,12 +203,12 @@ func TestDroppedSchema(t *testing.T) {
 			if err := s.EnsurePartition(ctx, partition, "n", "s"); err != nil {
 				t.Fatal(err)
 			}
-			take(t, s, partition, "run")
+			statetest.TakeEpoch(t, s, partition, "run")
 		})
 	}
 	t.Run("a table alone cannot be made again", func(t *testing.T) {
 		s := open(t, devenv.Database(t))
-		partition := newPartition(t, s)
+		partition := statetest.NewPartition(t, s)
 		exec(t, s, "drop table nodes")
 		if _, err := s.Load(ctx, partition); !model.IsKind(err, model.StateError) || !strings.Contains(err.Error(), "42P01") {
 			t.Errorf("error %v, want a StateError that says what is missing", err)
@@ -241,7 +245,7 @@ func TestReadingMakesNoTables(t *testing.T) {
 	if version, err := s.schemaVersion(t.Context()); err != nil || version != 0 {
 		t.Errorf("schema version %d, %v: a read made tables", version, err)
 	}
-	take(t, s, newPartition(t, s), "writer")
+	statetest.TakeEpoch(t, s, statetest.NewPartition(t, s), "writer")
 	if version, err := s.schemaVersion(t.Context()); err != nil || version != supportedVersion {
 		t.Errorf("schema version %d, %v, want %d once something is written", version, err, supportedVersion)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
+	"github.com/atlantide-org/atlantide-operator/engine/state/statetest"
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
@@ -29,8 +30,8 @@ func TestOutage(t *testing.T) {
 	s := open(t, dsn, func(o *Options) { o.Timeout = 2 * time.Second })
 	expectOutage(t, s.Check(t.Context()), dsn, "unreachable when it is opened")
 	g.Expect(server.Resume(t.Context())).To(Succeed())
-	partition := newPartition(t, s)
-	fence := take(t, s, partition, "run")
+	partition := statetest.NewPartition(t, s)
+	fence := statetest.TakeEpoch(t, s, partition, "run")
 	g.Expect(s.Commit(t.Context(), partition, fence, state.Batch{PutRows: []*state.Row{{ID: "s:t:a"}}})).To(Succeed())
 
 	g.Expect(server.Restart(t.Context())).To(Succeed())
@@ -102,7 +103,7 @@ func TestErrorsHideTheAddress(t *testing.T) {
 
 func TestCancelledOperation(t *testing.T) {
 	s := open(t, devenv.Database(t))
-	partition := newPartition(t, s)
+	partition := statetest.NewPartition(t, s)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := s.Load(ctx, partition); !errors.Is(err, state.ErrUnavailable) {

@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/atlantide-org/atlantide-operator/engine/state"
+	"github.com/atlantide-org/atlantide-operator/engine/state/statetest"
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
@@ -16,13 +17,13 @@ import (
 func TestWithoutPreparedStatements(t *testing.T) {
 	dsn := devenv.Database(t)
 	s := open(t, dsn)
-	partition := newPartition(t, s)
+	partition := statetest.NewPartition(t, s)
 	row := &state.Row{
 		ID: "s:local.Null:é", Type: "local.Null", Status: state.StatusCreated, PreventDestroy: true,
 		Outputs: map[string]any{"é\"\\": []any{int64(1), 1.0, nil, true}}, Properties: map[string]any{"t": "漢"},
 		Dependencies: []string{"s:local.Null:b"}, RefDigests: map[string]string{"a": "b"}, UpdatedAt: time.Date(2026, 1, 2, 3, 4, 5, 6000, time.UTC),
 	}
-	if err := s.Commit(t.Context(), partition, take(t, s, partition, "run"), state.Batch{PutRows: []*state.Row{row}}); err != nil {
+	if err := s.Commit(t.Context(), partition, statetest.TakeEpoch(t, s, partition, "run"), state.Batch{PutRows: []*state.Row{row}}); err != nil {
 		t.Fatal(err)
 	}
 	want := map[string]*state.Row{row.ID: row}

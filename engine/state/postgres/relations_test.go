@@ -36,7 +36,7 @@ func TestOnlyTablesAreRead(t *testing.T) {
 			if c.older {
 				statements = slices.Concat([]string{"create schema " + schema}, statetest.OlderForm("jsonb", "boolean", true), c.statements)
 			} else {
-				take(t, made, newPartition(t, made), "before")
+				statetest.TakeEpoch(t, made, statetest.NewPartition(t, made), "before")
 			}
 			for _, statement := range statements {
 				if _, err := made.pool.Exec(t.Context(), statement); err != nil {
@@ -60,7 +60,7 @@ func TestOnlyTablesAreRead(t *testing.T) {
 // What is checked is all that there is.
 func TestOurRelations(t *testing.T) {
 	s := open(t, devenv.Database(t))
-	take(t, s, newPartition(t, s), "run")
+	statetest.TakeEpoch(t, s, statetest.NewPartition(t, s), "run")
 	for _, table := range query[string](t, s, "select relname::text from pg_class where relnamespace = 'atlantide'::regnamespace and relkind in ('r', 'p')") {
 		if !slices.Contains(ourRelations, table) {
 			t.Errorf("the table %s may be a view", table)

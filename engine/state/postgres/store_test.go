@@ -38,30 +38,6 @@ func open(t testing.TB, dsn string, change ...func(*Options)) *Store {
 	return s
 }
 
-// newPartition is the id of a partition that exists.
-func newPartition(t testing.TB, s *Store) string {
-	t.Helper()
-	id := uuid.NewString()
-	if err := s.EnsurePartition(t.Context(), id, "team-a", "web"); err != nil {
-		t.Fatal(err)
-	}
-	return id
-}
-
-// take mints and claims an epoch for a holder.
-func take(t testing.TB, s *Store, partition, holder string) model.Fence {
-	t.Helper()
-	epoch, err := s.Mint(t.Context(), partition)
-	if err != nil {
-		t.Fatal(err)
-	}
-	fence := model.Fence{Epoch: epoch, Holder: holder}
-	if err := s.Claim(t.Context(), partition, fence, "lease", int32(epoch)); err != nil {
-		t.Fatal(err)
-	}
-	return fence
-}
-
 func wantKind(t testing.TB, reason string, err error, kind model.Kind) {
 	t.Helper()
 	if !model.IsKind(err, kind) {
@@ -91,45 +67,19 @@ func query[T any](t testing.TB, s *Store, sql string, args ...any) []T {
 	return values
 }
 
-// subject gives the contract suite the claims it asks for, whatever their number.
+// subject lets the suite of locks move time.
 type subject struct{ *Store }
-
-func (s subject) Claim(ctx context.Context, partition string, fence model.Fence) error {
-	if err := s.EnsurePartition(ctx, partition, "n", "s"); err != nil {
-		return err
-	}
-	for minted := int64(0); minted < fence.Epoch; {
-		var err error
-		if minted, err = s.Mint(ctx, partition); err != nil {
-			return err
-		}
-	}
-	return s.Store.Claim(ctx, partition, fence, "lease", int32(fence.Epoch))
-}
 
 func TestContract(t *testing.T) {
 	dsn := devenv.Database(t)
-	statetest.Run(t, func(t *testing.T) statetest.Subject {
+	statetest.RunOperator(t, func(t testing.TB) statetest.Database {
 		// A schema for each: stores of one database do not see each other (T-165b),
 		// and a hostile schema name is only a name (T-165e).
 		schema := `a"; drop schema public; --` + uuid.NewString()
-		return subject{open(t, dsn, func(o *Options) { o.Schema = schema })}
+		return func(installation string) state.OperatorStore {
+			return open(t, dsn, func(o *Options) { o.Schema, o.Installation = schema, installation })
+		}
 	})
-}
-
-func TestMarks(t *testing.T) {
-	s := subject{open(t, devenv.Database(t))}
-	statetest.RunMarks(t, s)
-	partition := newPartition(t, s.Store)
-	if err := s.Mark(t.Context(), partition, 0, "x"); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := s.DeletePartition(t.Context(), partition, 0, state.EndedOrphaned); err != nil {
-		t.Fatal(err)
-	}
-	if _, marked, err := s.Marked(t.Context(), partition, "x"); marked || err != nil {
-		t.Errorf("a partition that was ended is marked: %t, %v", marked, err)
-	}
 }
 
 // Lapse moves the end of every lock into the past, beyond the margin.
@@ -176,24 +126,6 @@ func TestLease(t *testing.T) {
 	})
 }
 
-// A retried batch whose answer was lost changes nothing but the serial.
-func TestCommitIsRepeatable(t *testing.T) {
-	s := open(t, devenv.Database(t))
-	partition := newPartition(t, s)
-	fence := take(t, s, partition, "run")
-	row := &state.Row{ID: "s:local.Null:a", Type: "local.Null", Status: state.StatusCreated}
-	batch := state.Batch{PutRows: []*state.Row{row, row}, DeleteRows: []string{"s:local.Null:gone", "bad\x00id"}, RemoveOutputs: []string{"s:x"}}
-	for range 2 {
-		if err := s.Commit(t.Context(), partition, fence, batch); err != nil {
-			t.Fatal(err)
-		}
-	}
-	got, err := s.Load(t.Context(), partition)
-	if err != nil || len(got.Rows) != 1 || got.Serial != 2 || got.Rows[row.ID].UpdatedAt.IsZero() {
-		t.Errorf("after two commits: %+v, %v", got, err)
-	}
-}
-
 // What an operation costs, counted where it leaves the process.
 func TestCosts(t *testing.T) {
 	var queries, writes atomic.Int64
@@ -206,8 +138,8 @@ func TestCosts(t *testing.T) {
 			}
 		}
 	})
-	partition := newPartition(t, s)
-	fence := take(t, s, partition, "run")
+	partition := statetest.NewPartition(t, s)
+	fence := statetest.TakeEpoch(t, s, partition, "run")
 	ctx := t.Context()
 	for _, c := range []struct {
 		reason         string
@@ -239,7 +171,7 @@ func TestCosts(t *testing.T) {
 
 func TestSerialUsesTheIndex(t *testing.T) {
 	s := open(t, devenv.Database(t))
-	newPartition(t, s)
+	statetest.NewPartition(t, s)
 	tx, err := s.pool.Begin(t.Context())
 	if err != nil {
 		t.Fatal(err)

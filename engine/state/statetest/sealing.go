@@ -1,4 +1,4 @@
-package postgres
+package statetest
 
 import (
 	"testing"
@@ -6,21 +6,20 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/atlantide-org/atlantide-operator/engine/state"
-	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
 // SC-22: each installation records the key that it seals with; of two processes that move
 // it on at once, one does.
-func TestSealingKey(t *testing.T) {
-	dsn := devenv.Database(t)
-	mine, other := open(t, dsn), open(t, dsn, func(o *Options) { o.Installation = "another" })
-	record := func(s *Store, was, id string, want bool) {
+func testSealingKey(t testing.TB, fresh NewDatabase) {
+	open := fresh(t)
+	mine, other := open(installation), open("another")
+	record := func(s state.OperatorStore, was, id string, want bool) {
 		t.Helper()
 		if did, err := s.RecordSealingKey(t.Context(), was, id); err != nil || did != want {
 			t.Errorf("from %q to %q: %v, %v, want %v", was, id, did, err, want)
 		}
 	}
-	recorded := func(s *Store, want string) {
+	recorded := func(s state.OperatorStore, want string) {
 		t.Helper()
 		if id, err := s.SealingKey(t.Context()); err != nil || id != want {
 			t.Errorf("recorded is %q, %v, want %q", id, err, want)
@@ -39,7 +38,7 @@ func TestSealingKey(t *testing.T) {
 
 // SC-22: what was recorded with a key is found wherever it lies, and what needs none is
 // not taken for it.
-func TestHoldsKeyed(t *testing.T) {
+func testHoldsKeyed(t testing.TB, fresh NewDatabase) {
 	sealed := map[string]any{"$sealed": "v3:00000000:AAAA"}
 	row := func(change func(*state.Row)) *state.Row {
 		r := &state.Row{ID: "s:t:a", RowUID: uuid.NewString(), Outputs: map[string]any{"text": "$sealed"}}
@@ -62,20 +61,19 @@ func TestHoldsKeyed(t *testing.T) {
 			NodeID: "s:t:a", Mode: state.CreateBeforeDestroy, Row: row(func(r *state.Row) { r.Outputs["value"] = sealed })}}}, true},
 		{"a committed output", state.Batch{SetOutputs: map[string]state.Output{"s:x": {Value: sealed, Sensitive: true}}}, true},
 	} {
-		t.Run(c.reason, func(t *testing.T) {
-			dsn := devenv.Database(t)
-			s := open(t, dsn)
-			partition := newPartition(t, s)
-			if err := s.Commit(t.Context(), partition, take(t, s, partition, "h"), c.batch); err != nil {
-				t.Fatal(err)
-			}
-			if holds, err := s.HoldsKeyed(t.Context()); err != nil || holds != c.want {
-				t.Errorf("holds %v, %v, want %v", holds, err, c.want)
-			}
-			other := open(t, dsn, func(o *Options) { o.Installation = "another" })
-			if holds, err := other.HoldsKeyed(t.Context()); err != nil || holds {
-				t.Errorf("another installation holds %v, %v", holds, err)
-			}
-		})
+		t.Log(c.reason)
+		open := fresh(t)
+		s := open(installation)
+		partition := NewPartition(t, s)
+		if err := s.Commit(t.Context(), partition, TakeEpoch(t, s, partition, "h"), c.batch); err != nil {
+			t.Fatal(err)
+		}
+		if holds, err := s.HoldsKeyed(t.Context()); err != nil || holds != c.want {
+			t.Errorf("holds %v, %v, want %v", holds, err, c.want)
+		}
+		other := open("another")
+		if holds, err := other.HoldsKeyed(t.Context()); err != nil || holds {
+			t.Errorf("another installation holds %v, %v", holds, err)
+		}
 	}
 }
