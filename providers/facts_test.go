@@ -258,3 +258,15 @@ func TestOutputsSayWhatTheyAreDerivedFrom(t *testing.T) {
 		}
 	}
 }
+
+// AWS keeps the order of no list, and leaves out a map that is empty.
+func TestAWSCollectionsDeclareAnEquality(t *testing.T) {
+	for _, typ := range builtIn(t).Provider("aws").Types {
+		for _, f := range typ.Fields {
+			collection := f.Type.Elem != nil || f.Type.Kind == model.KindUnion
+			if collection && typ.Kind == model.KindResource && f.Equality == model.EqualExact {
+				t.Errorf("%s.%s is compared exactly", typ.Name, f.Name)
+			}
+		}
+	}
+}

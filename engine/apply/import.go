@@ -302,7 +302,7 @@ func (x *importing) compare(node *ImportedNode, row *state.Row, inputs map[strin
 				continue
 			}
 		}
-		if !ir.Equal(want, live[key]) {
+		if !inSync(x.Schemas.Type(row.Type), key, want, live[key]) {
 			drift := ImportDrift{Config: want, Live: live[key]}
 			if secret(key, want, live[key]) {
 				drift = ImportDrift{Config: hidden, Live: hidden}

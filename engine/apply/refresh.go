@@ -11,6 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/graph"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/equality"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -169,7 +170,7 @@ func (r *Refresh) compare(found *NodeDrift, seal sealer, row *state.Row, inputs,
 			recorded, ok = inputs[key]
 		}
 		_, input := row.Properties[key]
-		if ok && ir.Equal(recorded, now) || !ok && input {
+		if ok && inSync(r.Schemas.Type(row.Type), key, recorded, now) || !ok && input {
 			continue // in sync, or what it was is not known
 		}
 		changed[key] = now
@@ -185,6 +186,16 @@ func (r *Refresh) compare(found *NodeDrift, seal sealer, row *state.Row, inputs,
 		found.Kind = Drifted
 	}
 	return changed
+}
+
+// inSync compares a value with what a read found, by the equality that its field declares
+// (providers.md 1.4); exactly, where the type or the field is not declared.
+func inSync(schema *model.ResourceType, field string, want, live any) bool {
+	if same := ir.Equal(want, live); same || schema == nil {
+		return same
+	}
+	f := schema.Field(field)
+	return ir.Equal(equality.Normalize(f, want), equality.Normalize(f, live))
 }
 
 // coverage are the inputs that a read reported and those that it did not, sorted (RF-3).

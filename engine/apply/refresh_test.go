@@ -84,3 +84,37 @@ func TestRefreshReadTimesOut(t *testing.T) {
 		wantError(t, err, model.ProviderError, "did not finish within 1m0s")
 	})
 }
+
+// Refresh and import compare by the equality of a field, and report values as they are spelled.
+func TestDriftIsByDeclaredEquality(t *testing.T) {
+	declared := []any{"b", "a"}
+	nodes := []ir.Node{node(idNamed, map[string]any{"key": "k", "value": "1", "peers": declared})}
+	for _, c := range []struct {
+		reason  string
+		live    []any
+		drifted bool
+	}{
+		{"a set in another order", []any{"a", "b"}, false},
+		{"another set", []any{"c", "a"}, true},
+	} {
+		t.Run(c.reason, func(t *testing.T) {
+			wantRefresh, wantImport := map[string]apply.FieldDrift{}, map[string]apply.ImportDrift{}
+			if c.drifted {
+				wantRefresh["peers"], wantImport["peers"] = apply.FieldDrift{State: declared, Live: c.live}, apply.ImportDrift{Config: declared, Live: c.live}
+			}
+			b := newBench(t)
+			importer := b.importing(nodes, map[string]model.Observed{"k": {"peers": c.live}, "id-1": {"peers": c.live}})
+			report, err := importer.Run(t.Context(), b.snapshot(), []apply.ImportRequest{{NodeID: idNamed}})
+			if err != nil || !cmp.Equal(wantImport, report.Nodes[0].Drift) || (report.Refused > 0) != c.drifted {
+				t.Errorf("import: %+v, %v", report, err)
+			}
+			b.mustApply(nodes)
+			refresher := b.refresher()
+			refresher.Provider = importer.Provider
+			drift, err := refresher.Run(t.Context(), b.snapshot())
+			if err != nil || !cmp.Equal(wantRefresh, drift.Nodes[0].Changed) || drift.Drift != c.drifted {
+				t.Errorf("refresh: %+v, %v", drift, err)
+			}
+		})
+	}
+}

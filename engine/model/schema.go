@@ -56,9 +56,10 @@ type Field struct {
 	DerivedFrom []string
 	// Derive, of a computed field, gives its value from the inputs in DerivedFrom; "" where
 	// only the provider knows it.
-	Derive Derivation
-	Fill   *Fill
-	Doc    string
+	Derive   Derivation
+	Equality Equality
+	Fill     *Fill
+	Doc      string
 }
 
 // NestedType is a structured value that configs build by its constructor or as a map.

@@ -30,6 +30,7 @@ func Schema() *model.ProviderSchema {
 			{Name: "value", Type: text, Mutability: model.Mutable, Default: ""},
 			{Name: "zone", Type: text, Mutability: model.Immutable, Default: ""},
 			{Name: "size", Type: model.FieldType{Kind: model.KindInt}, Default: int64(0)},
+			{Name: "peers", Type: model.FieldType{Kind: model.KindList, Elem: &text}, Default: []any{}, Equality: model.EqualSet},
 		}},
 		{Name: Lookup, Provider: "test", Class: "Lookup", Kind: model.KindData, Fields: []model.Field{
 			{Name: "query", Type: text, Mutability: model.Immutable, Required: true},

@@ -10,12 +10,12 @@ func delivery() []*model.ResourceType {
 		computed("oac_id", text, "Id."),
 	}))
 	distribution := identified("distribution_id", resource("CloudFrontDistribution", "A distribution in front of one bucket.", globalTagged(), []model.Field{
-		immutable("origin_domain", text, "Host name of the bucket."),
+		compared(model.EqualDNSName, immutable("origin_domain", text, "Host name of the bucket.")),
 		mutable("oac_id", text, "Origin access control."),
 		or(mutable("default_root_object", text, "Object that stands for the root."), "index.html"),
 		or(mutable("enabled", boolean, "Serve viewers."), true),
 		or(mutable("comment", text, "A remark."), ""),
-		or(mutable("aliases", texts, "Further host names."), []any{}),
+		compared(model.EqualDNSName, or(mutable("aliases", texts, "Further host names."), []any{})),
 		or(mutable("certificate_arn", nullableText, "Certificate of the further host names."), nil),
 		or(mutable("minimum_protocol_version", text, "Lowest TLS policy of viewers."), "TLSv1.2_2021"),
 		or(mutable("price_class", text, "Which edges serve."), "PriceClass_All"),

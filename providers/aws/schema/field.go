@@ -67,6 +67,12 @@ func named(f model.Field) model.Field {
 	return f
 }
 
+// compared marks a field that AWS may give back in another spelling.
+func compared(by model.Equality, f model.Field) model.Field {
+	f.Equality = by
+	return f
+}
+
 // literal marks a field that no handle can fill.
 func literal(f model.Field) model.Field {
 	f.Literal = true
@@ -86,7 +92,8 @@ func global() []model.Field {
 }
 
 func globalTagged() []model.Field {
-	return append(global(), or(mutable("tags", textMap, "Tags by key, laid over those of the stack."), map[string]any{}))
+	tags := or(mutable("tags", textMap, "Tags by key, laid over those of the stack."), map[string]any{})
+	return append(global(), compared(model.EqualMap, tags))
 }
 
 func region() model.Field {

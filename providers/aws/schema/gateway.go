@@ -19,8 +19,8 @@ func gateways() []*model.ResourceType {
 	}))
 	table := identified("route_table_id", resource("RouteTable", "A route table, its routes and its subnets.", tagged(), []model.Field{
 		immutable("vpc_id", text, "Virtual network."),
-		or(mutable("routes", listOf(nested(route)), "Routes beside the local one."), []any{}),
-		or(mutable("subnet_ids", texts, "Subnets that use the table."), []any{}),
+		compared(model.EqualSet, or(mutable("routes", listOf(nested(route)), "Routes beside the local one."), []any{})),
+		compared(model.EqualSet, or(mutable("subnet_ids", texts, "Subnets that use the table."), []any{})),
 		computed("route_table_id", text, "Id."),
 	}))
 	return []*model.ResourceType{internet, address, nat, table}

@@ -20,8 +20,8 @@ func networks() []*model.ResourceType {
 		named(immutable("group_name", text, "Name.")),
 		or(immutable("description", text, "What the group is for."), "managed by atlantide"),
 		immutable("vpc_id", text, "Virtual network."),
-		or(mutable("ingress", listOf(nested(securityRule)), "What may come in."), []any{}),
-		or(mutable("egress", listOf(nested(securityRule)), "What may go out."), []any{allowAllEgress()}),
+		compared(model.EqualRules, or(mutable("ingress", listOf(nested(securityRule)), "What may come in."), []any{})),
+		compared(model.EqualRules, or(mutable("egress", listOf(nested(securityRule)), "What may go out."), []any{allowAllEgress()})),
 		computed("group_id", text, "Id."),
 	}))
 	return []*model.ResourceType{vpc, subnet, group}

@@ -24,16 +24,16 @@ func storage() []*model.ResourceType {
 
 	policy := resource("S3BucketPolicy", "The policy of a bucket; a bucket has one.", global(), []model.Field{
 		immutable("bucket", text, "Name of the bucket."),
-		mutable("statements", statements, "Statements, as allow() and deny() make them."),
+		compared(model.EqualPolicy, mutable("statements", statements, "Statements, as allow() and deny() make them.")),
 	})
 
 	folder := resource("S3Folder", "The files of a folder of the source tree, as objects.", regional(), []model.Field{
 		immutable("bucket", text, "Name of the bucket."),
 		or(immutable("prefix", text, "What every key begins with; no slash is added."), ""),
 		literal(mutable("source_path", text, "The folder, in the source tree.")),
-		filled(or(mutable("manifest", textMap, "Hex SHA-256 of each file by its relative path."), map[string]any{}), model.FillManifest, "source_path"),
+		compared(model.EqualMap, filled(or(mutable("manifest", textMap, "Hex SHA-256 of each file by its relative path."), map[string]any{}), model.FillManifest, "source_path")),
 		or(mutable("cache_control", text, "Cache-Control of every object; empty sends none."), ""),
-		from(computed("uploaded", textMap, "Hex SHA-256 of what was uploaded by key."), "prefix", "source_path", "manifest"),
+		compared(model.EqualMap, from(computed("uploaded", textMap, "Hex SHA-256 of what was uploaded by key."), "prefix", "source_path", "manifest")),
 	})
 	return []*model.ResourceType{bucket, by(policy, "bucket"), by(folder, "bucket", "prefix")}
 }
