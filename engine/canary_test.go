@@ -244,7 +244,7 @@ func TestCanaryOfMutants(t *testing.T) {
 		for _, typ := range s.Types {
 			for i := range typ.Fields {
 				if typ.Fields[i].Mutability == model.Computed {
-					typ.Fields[i].DerivedFrom = []string{}
+					typ.Fields[i].DerivedFrom, typ.Fields[i].Derive = []string{}, ""
 				}
 			}
 		}

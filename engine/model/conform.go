@@ -165,7 +165,7 @@ func (c *conformance) nested(t *FieldType, v any, path string) {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(members)) {
-		if !slices.ContainsFunc(fields, func(f Field) bool { return f.Name == key }) {
+		if fieldNamed(fields, key) == nil {
 			c.fail(c.member(path, key), "is not a field of %s", t.Nested.Name)
 		}
 	}

@@ -134,7 +134,7 @@ func TestExcerpt(t *testing.T) {
 }
 
 func TestSchemasRefuseNamesThatClash(t *testing.T) {
-	file := &model.ResourceType{Name: "p.File", Class: "File"}
+	file := &model.ResourceType{Name: "p.File", Provider: "p", Class: "File", Kind: model.KindResource}
 	for reason, providers := range map[string][]*model.ProviderSchema{
 		"two providers of one name":            {{Name: "p"}, {Name: "p"}},
 		"two types of one name":                {{Name: "p", Types: []*model.ResourceType{file, file}}},

@@ -34,7 +34,7 @@ const (
 
 // Conditions on the scalar in Field. They are unknown of a handle, the last two of null as well.
 const (
-	CondEquals ConditionKind = "equals"  // it is Value
+	CondEquals ConditionKind = "equals"  // it is Value: a text, an integer or a boolean
 	CondPasses ConditionKind = "passes"  // it passes Check
 	CondAtMost ConditionKind = "at-most" // it is a number no greater than that in the field Other
 )

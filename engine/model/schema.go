@@ -122,10 +122,12 @@ type PolicyBinding struct {
 }
 
 // Field returns the declaration of a field, or nil.
-func (t *ResourceType) Field(name string) *Field {
-	for i := range t.Fields {
-		if t.Fields[i].Name == name {
-			return &t.Fields[i]
+func (t *ResourceType) Field(name string) *Field { return fieldNamed(t.Fields, name) }
+
+func fieldNamed(fields []Field, name string) *Field {
+	for i := range fields {
+		if fields[i].Name == name {
+			return &fields[i]
 		}
 	}
 	return nil
@@ -192,39 +194,3 @@ type ProviderSchema struct {
 	// this provider or of others.
 	Components []Component
 }
-
-// Schemas finds resource types. It is immutable after construction.
-type Schemas struct {
-	providers map[string]*ProviderSchema
-	types     map[string]*ResourceType
-	order     []*ProviderSchema
-}
-
-// NewSchemas indexes provider schemas; two providers of one name or two types of
-// one name are a RegistryError.
-func NewSchemas(providers ...*ProviderSchema) (*Schemas, error) {
-	s := &Schemas{providers: map[string]*ProviderSchema{}, types: map[string]*ResourceType{}}
-	for _, p := range providers {
-		if s.providers[p.Name] != nil {
-			return nil, Errorf(RegistryError, ClassUser, "provider '%s' is registered twice", p.Name)
-		}
-		s.providers[p.Name] = p
-		s.order = append(s.order, p)
-		for _, t := range p.Types {
-			if s.types[t.Name] != nil || t.Name != p.Name+"."+t.Class {
-				return nil, Errorf(RegistryError, ClassUser, "provider '%s' declares type '%s', whose name is taken or not its own", p.Name, t.Name)
-			}
-			s.types[t.Name] = t
-		}
-	}
-	return s, nil
-}
-
-// Provider returns the schema of a provider, or nil.
-func (s *Schemas) Provider(name string) *ProviderSchema { return s.providers[name] }
-
-// Providers lists all schemas in registration order.
-func (s *Schemas) Providers() []*ProviderSchema { return s.order }
-
-// Type returns the schema of a resource type ("local.File"), or nil.
-func (s *Schemas) Type(name string) *ResourceType { return s.types[name] }

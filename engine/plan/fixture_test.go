@@ -24,7 +24,7 @@ func testSchemas(t fataler) *model.Schemas {
 	t.Helper()
 	text := model.FieldType{Kind: model.KindString}
 	field := func(name string, m model.Mutability) model.Field {
-		return model.Field{Name: name, Type: text, Mutability: m}
+		return model.Field{Name: name, Type: text, Mutability: m, Required: m != model.Computed}
 	}
 	resource := func(provider, class string, fields ...model.Field) *model.ResourceType {
 		return &model.ResourceType{Name: provider + "." + class, Provider: provider, Class: class, Kind: model.KindResource, Fields: fields}

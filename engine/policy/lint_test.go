@@ -13,7 +13,8 @@ import (
 func lintSchemas(t *testing.T) *model.Schemas {
 	t.Helper()
 	schemas, err := model.NewSchemas(&model.ProviderSchema{Name: "aws", Types: []*model.ResourceType{
-		{Name: "aws.S3Bucket", Class: "S3Bucket"}, {Name: "aws.Vpc", Class: "Vpc"},
+		{Name: "aws.S3Bucket", Provider: "aws", Kind: model.KindResource, Class: "S3Bucket"},
+		{Name: "aws.Vpc", Provider: "aws", Kind: model.KindResource, Class: "Vpc"},
 	}})
 	if err != nil {
 		t.Fatal(err)
