@@ -74,7 +74,7 @@ test-long: test ## After test: more properties, the race detector, every fuzz ta
 ##@ Make
 
 .PHONY: generate
-generate: $(BIN)/controller-gen ## Write deepcopy functions, CRDs, RBAC, docs/resources.md and NOTICE from Go types, markers, schemas and modules.
+generate: $(BIN)/controller-gen ## Write deepcopy functions, CRDs, RBAC, docs/resources.md, providers/schema.json and NOTICE from Go types, markers, schemas and modules.
 	@hack/tools/generate.sh .
 
 .PHONY: deps

@@ -51,6 +51,7 @@ func TestConstraints(t *testing.T) {
 		queue  = `SqsQueue("q", region="r", queue_name=`
 		site   = `CloudFrontDistribution("d", origin_domain="o", oac_id="x", `
 	)
+	decoded := newDesk(t).withAll().decodedSchemas()
 	for _, c := range []struct {
 		reason, config string
 		says           []string // nil: compiles
@@ -127,7 +128,9 @@ func TestConstraints(t *testing.T) {
 		{"a document that is a text holds no handle", `policy_json([allow("a:B", on=r)])`, []string{"Ref"}},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
-			_, err := newDesk(t).withAll().compileWhole(imports + c.config + "\n")
+			d := newDesk(t).withAll()
+			d.wantSameWith(decoded, imports+c.config+"\n")
+			_, err := d.compileWhole(imports + c.config + "\n")
 			if c.says == nil {
 				if err != nil {
 					t.Fatalf("refused: %v", err)

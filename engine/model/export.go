@@ -2,38 +2,38 @@ package model
 
 // Constant is a named value of a provider's module or of a resource type's class.
 type Constant struct {
-	Name  string
-	Value Value // a scalar: every config shares it
+	Name  string `json:"name"`
+	Value Value  `json:"value,omitzero"` // a scalar: every config shares it
 	// Nested, when set, makes of Value, a map of fields, a structured value of this type.
-	Nested *NestedType
+	Nested *NestedType `json:"nested,omitzero"`
 	// Members, when there are any, make of the constant a class with these attributes
 	// ("Region.EuWest1"); Value is not used then.
-	Members []Constant
+	Members []Constant `json:"members,omitzero"`
 }
 
 // Helper is a function that configs import from a provider's module. Its signature is
 // declared here, because the language has no *args, and its body is Atlas-lang source.
 type Helper struct {
-	Name string
+	Name string `json:"name"`
 	// Rest names the positional arguments that are taken in any number. The helper's
 	// Params are keyword-only then.
-	Rest string
+	Rest string `json:"rest,omitzero"`
 	// Params are the other parameters; one that ends in "?" may be left out.
-	Params []string
+	Params []string `json:"params,omitzero"`
 	// Module, when set, is the only submodule ("policy") that exports the helper.
-	Module string
-	Doc    string
-	File   string // what errors call the source; helpers of one file share it
+	Module string `json:"module,omitzero"`
+	Doc    string `json:"doc,omitzero"`
+	File   string `json:"file,omitzero"` // what errors call the source; helpers of one file share it
 	// Source, in the component dialect (lang.md 13.3a), defines a function Name. That is called
 	// with the list of Rest, if declared, and then each of Params, None for one left out.
-	Source string
+	Source string `json:"source,omitzero"`
 }
 
 // Component is a class that configs import from a provider's module: Atlas-lang source
 // in the component dialect (lang.md 13.3a) that declares it. It may import the module of
 // its own provider.
 type Component struct {
-	Name   string
-	File   string // what errors call the source
-	Source string
+	Name   string `json:"name"`
+	File   string `json:"file,omitzero"` // what errors call the source
+	Source string `json:"source,omitzero"`
 }

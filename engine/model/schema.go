@@ -27,47 +27,47 @@ const (
 
 // FieldType is the declared type of a field.
 type FieldType struct {
-	Kind     TypeKind
-	Nullable bool
-	Elem     *FieldType  // KindList, KindMap
-	Nested   *NestedType // KindNested
-	OneOf    []string    // closed set of texts; empty = any
-	Checks   []Check     // of a scalar kind, in order
+	Kind     TypeKind    `json:"kind"`
+	Nullable bool        `json:"nullable,omitzero"`
+	Elem     *FieldType  `json:"elem,omitzero"`   // KindList, KindMap
+	Nested   *NestedType `json:"nested,omitzero"` // KindNested
+	OneOf    []string    `json:"one_of,omitzero"` // closed set of texts; empty = any
+	Checks   []Check     `json:"checks,omitzero"` // of a scalar kind, in order
 	// Alternatives of KindUnion: a scalar kind, then a list of it. A value is judged by
 	// the one that has its shape.
-	Alternatives []FieldType
+	Alternatives []FieldType `json:"alternatives,omitzero"`
 }
 
 // Field is one declared field of a resource type.
 type Field struct {
-	Name         string
-	Type         FieldType
-	Mutability   Mutability
-	Required     bool
-	Default      Value // used when not Required; deep-copied by whoever takes it
-	Sensitive    bool
-	FromSource   bool // copied from the config's own files: as open as the config, whose literals are recorded too
-	Printable    bool // may be shown to everybody who may read a plan (operator.md 1.11)
-	PhysicalName bool // holds the name the object has in the cloud
-	Literal      bool // a handle is refused
+	Name         string     `json:"name"`
+	Type         FieldType  `json:"type"`
+	Mutability   Mutability `json:"mutability"`
+	Required     bool       `json:"required,omitzero"`
+	Default      Value      `json:"default,omitzero"` // used when not Required; deep-copied by whoever takes it
+	Sensitive    bool       `json:"sensitive,omitzero"`
+	FromSource   bool       `json:"from_source,omitzero"`   // copied from the config's own files: as open as the config, whose literals are recorded too
+	Printable    bool       `json:"printable,omitzero"`     // may be shown to everybody who may read a plan (operator.md 1.11)
+	PhysicalName bool       `json:"physical_name,omitzero"` // holds the name the object has in the cloud
+	Literal      bool       `json:"literal,omitzero"`       // a handle is refused
 	// DerivedFrom, of a computed field, are the inputs that its value tells something of: where
 	// one of them is a secret, the value is. nil is any input, empty is none, as of what a
 	// provider makes up. The IdentityField of a type that says nothing is made up.
-	DerivedFrom []string
+	DerivedFrom []string `json:"derived_from,omitzero"`
 	// Derive, of a computed field, gives its value from the inputs in DerivedFrom; "" where
 	// only the provider knows it.
-	Derive   Derivation
-	Equality Equality
-	Fill     *Fill
-	Doc      string
+	Derive   Derivation `json:"derive,omitzero"`
+	Equality Equality   `json:"equality,omitzero"`
+	Fill     *Fill      `json:"fill,omitzero"`
+	Doc      string     `json:"doc,omitzero"`
 }
 
 // NestedType is a structured value that configs build by its constructor or as a map.
 type NestedType struct {
-	Name   string
-	Fields []Field
-	Rules  []Rule
-	Doc    string
+	Name   string  `json:"name"`
+	Fields []Field `json:"fields,omitzero"`
+	Rules  []Rule  `json:"rules,omitzero"`
+	Doc    string  `json:"doc,omitzero"`
 }
 
 // Kinds of an IR node.
@@ -79,46 +79,46 @@ const (
 // ResourceType is the schema of one type, as data: lang builds its constructor
 // from it, plan reads mutability from it, apply sensitivity.
 type ResourceType struct {
-	Name     string // "local.File"
-	Provider string // "local"
-	Class    string // "File", the name configs import
-	Kind     string // KindResource or KindData
-	Doc      string
-	Fields   []Field // in declaration order
-	Rules    []Rule
+	Name     string  `json:"name"`     // "local.File"
+	Provider string  `json:"provider"` // "local"
+	Class    string  `json:"class"`    // "File", the name configs import
+	Kind     string  `json:"kind"`     // KindResource or KindData
+	Doc      string  `json:"doc,omitzero"`
+	Fields   []Field `json:"fields,omitzero"` // in declaration order
+	Rules    []Rule  `json:"rules,omitzero"`
 	// Address is nil where the provider hands out an identity.
-	Address *Address
+	Address *Address `json:"address,omitzero"`
 	// IdentityField is the computed field whose value an import must be given to find an
 	// existing object; "" where the inputs alone name it (RF-12).
-	IdentityField string
+	IdentityField string `json:"identity_field,omitzero"`
 	// Identity are the inputs that together name the object in the world, where no field
 	// holds its physical name: two objects that are alike in all of them cannot exist at
 	// once. A type without either may have any number of objects that look the same (PL-11).
-	Identity []string
+	Identity []string `json:"identity,omitzero"`
 	// Untraceable: what a create made whose answer was lost cannot be found again, neither
 	// by its address nor by its attempt; repeated, the create makes another object. It is
 	// for plugins whose API knows neither names, tags nor tokens: every type that comes with
 	// the engine is found by one of the three, or stands for nothing outside the state.
-	Untraceable bool
+	Untraceable bool `json:"untraceable,omitzero"`
 	// Policies judge every change of the type, after those that the config binds (PL-12).
-	Policies []PolicyBinding
+	Policies []PolicyBinding `json:"policies,omitzero"`
 	// Constants are attributes of the class ("S3Bucket.Action").
-	Constants []Constant
+	Constants []Constant `json:"constants,omitzero"`
 	// Unsupported, when not empty, is why configs cannot use the type yet; its
 	// class still imports, so that the import line of an existing config works.
-	Unsupported string
+	Unsupported string `json:"unsupported,omitzero"`
 	// PlanOnly, when not empty, is why resources of this type compile and plan but cannot
 	// be applied; a run that would have to is refused before it takes a lock.
-	PlanOnly string
-	Timeouts Timeouts
+	PlanOnly string   `json:"plan_only,omitzero"`
+	Timeouts Timeouts `json:"timeouts,omitzero"`
 }
 
 // PolicyBinding is a policy that a type binds to itself: its name, "mandatory" or
 // "advisory", and its parameters.
 type PolicyBinding struct {
-	Name   string
-	Level  string
-	Params map[string]any
+	Name   string         `json:"name"`
+	Level  string         `json:"level,omitzero"`
+	Params map[string]any `json:"params,omitzero"`
 }
 
 // Field returns the declaration of a field, or nil.
@@ -179,18 +179,19 @@ func (t *ResourceType) ObjectAddress(inputs map[string]any) (string, bool) {
 	return t.Name + " " + address, known
 }
 
-// ProviderSchema is everything the engine knows of a provider without calling it.
+// ProviderSchema is everything the engine knows of a provider without calling it. It holds
+// no Go function, so that it can be printed and sent as JSON (docs/design/schema.md).
 type ProviderSchema struct {
-	Name    string // "local"
-	Version string // semver, stamped on nodes and rows, pinned by artifacts
-	Module  string // "atlantide.providers.local"
-	Types   []*ResourceType
+	Name    string          `json:"name"`            // "local"
+	Version string          `json:"version"`         // semver, stamped on nodes and rows, pinned by artifacts
+	Module  string          `json:"module,omitzero"` // "atlantide.providers.local"
+	Types   []*ResourceType `json:"types,omitzero"`
 
 	// Constants and Helpers are what the module exports beside the classes of its types
 	// and of the structured values in their fields.
-	Constants []Constant
-	Helpers   []Helper
+	Constants []Constant `json:"constants,omitzero"`
+	Helpers   []Helper   `json:"helpers,omitzero"`
 	// Components are classes written in the language; what they declare are resources of
 	// this provider or of others.
-	Components []Component
+	Components []Component `json:"components,omitzero"`
 }

@@ -1,15 +1,17 @@
-// Command docs writes docs/resources.md, what a config can declare, from the schemas of
-// the providers:
+// Command docs writes docs/resources.md, what a config can declare, and providers/schema.json,
+// the same for programs, from the schemas of the providers:
 //
-//	docs FILE
+//	docs ROOT
 //
 // It owns the form of that page; its content is the schemas' own. Its tests hold the other
 // pages to what compiles. It must never know a particular type.
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/providers/aws"
@@ -19,7 +21,7 @@ import (
 
 func main() {
 	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "usage: docs FILE")
+		fmt.Fprintln(os.Stderr, "usage: docs ROOT")
 		os.Exit(2)
 	}
 	if err := write(os.Args[1]); err != nil {
@@ -28,12 +30,19 @@ func main() {
 	}
 }
 
-func write(file string) error {
+func write(root string) error {
 	page, err := render(schemas())
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(file, []byte(page), 0o644)
+	if err := os.WriteFile(filepath.Join(root, "docs", "resources.md"), []byte(page), 0o644); err != nil {
+		return err
+	}
+	encoded, err := json.MarshalIndent(schemas(), "", " ")
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(root, "providers", "schema.json"), append(encoded, '\n'), 0o644)
 }
 
 // schemas are those of the providers that the programs are built with. They are read
