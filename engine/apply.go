@@ -24,8 +24,8 @@ import (
 // well, as far as it got.
 func (e *Engine) Apply(ctx context.Context, req ApplyRequest) (*Result, error) {
 	return e.run(ctx, session{
-		partition: req.Partition, store: req.Store, locker: req.Locker, owner: req.Owner, expect: req.Expect, gate: req.Gate,
-		source: req.Compilation.Source, secrets: secretsOf(req.Secrets, req.Recorder), reports: req.Report, parallelism: req.Parallelism, retain: req.Retain,
+		at: req.Place, owner: req.Owner, expect: req.Expect, gate: req.Gate,
+		source: req.Compilation.Source, secrets: secretsForRun(req.Secrets), reports: req.Report, parallelism: req.Parallelism, retain: req.Retain,
 		plan: func(ctx context.Context, snapshot *state.Snapshot) (*plan.Plan, error) {
 			return e.Plan(ctx, PlanRequest{
 				Compilation: req.Compilation, Snapshot: snapshot, Owner: req.Owner, OnFailure: req.OnFailure,
@@ -40,9 +40,11 @@ func (e *Engine) Apply(ctx context.Context, req ApplyRequest) (*Result, error) {
 // outputs. It needs neither config nor inputs (RF-17). Unlike Apply it reports also when
 // there was nothing to do.
 func (e *Engine) Destroy(ctx context.Context, req DestroyRequest) (*Result, error) {
+	secrets := secretsForRun(req.Secrets)
+	secrets.Recorder = nil // a destroy records no new value, and must not create an install key
 	return e.run(ctx, session{
-		partition: req.Partition, store: req.Store, locker: req.Locker, owner: req.Owner, expect: req.Expect, gate: req.Gate,
-		secrets: secretsOf(req.Secrets, nil), reports: true, parallelism: req.Parallelism,
+		at: req.Place, owner: req.Owner, expect: req.Expect, gate: req.Gate,
+		secrets: secrets, reports: true, parallelism: req.Parallelism,
 		plan: func(ctx context.Context, snapshot *state.Snapshot) (*plan.Plan, error) {
 			return e.PlanDestroyChosen(ctx, snapshot, req.Targets, req.Envs, req.Secrets)
 		},
@@ -52,15 +54,13 @@ func (e *Engine) Destroy(ctx context.Context, req DestroyRequest) (*Result, erro
 
 // session is what apply and destroy have in common.
 type session struct {
-	partition string
-	store     state.Store
-	locker    lease.Locker
-	owner     string
-	expect    string
-	gate      apply.Gate
-	source    fs.FS
-	secrets   apply.Secrets
-	reports   bool // also when there is nothing to do
+	at      Place
+	owner   string
+	expect  string
+	gate    apply.Gate
+	source  fs.FS
+	secrets apply.Secrets
+	reports bool // also when there is nothing to do
 	// parallelism is the request's; 0 = the engine's.
 	parallelism int
 	retain      func(ctx context.Context, bytes int64) error // nil for a destroy
@@ -69,7 +69,7 @@ type session struct {
 }
 
 func (e *Engine) run(ctx context.Context, s session) (*Result, error) {
-	first, err := s.store.Load(ctx, s.partition)
+	first, err := s.at.Load(ctx)
 	if err != nil {
 		return &Result{}, err
 	}
@@ -90,7 +90,7 @@ func (e *Engine) run(ctx context.Context, s session) (*Result, error) {
 		}
 		return result, nil
 	}
-	return result, e.holding(ctx, s.locker, func(h *held) error {
+	return result, e.holding(ctx, s.at.Locker, func(h *held) error {
 		err := h.fenced(e.locked(ctx, s, h, first, result))
 		h.abandoned = result.Report != nil && len(result.Report.Abandoned) > 0
 		return err
@@ -124,7 +124,7 @@ func (e *Engine) locked(ctx context.Context, s session, h *held, first *state.Sn
 		return err
 	}
 	run := &apply.Run{
-		Provider: e.provider, Schemas: e.Registry.Schemas(), Store: s.store, Partition: s.partition, Lease: h, Owner: s.owner, Source: s.source,
+		Provider: e.provider, Schemas: e.Registry.Schemas(), Store: s.at.Store, Partition: s.at.Partition, Lease: h, Owner: s.owner, Source: s.source,
 		Parallelism: cmp.Or(s.parallelism, e.parallelism()), NodeTimeout: e.nodeTimeout(), DrainGrace: e.drainGrace(),
 		Backoff: e.backoff(), Now: e.Now, NewID: e.NewID, Events: h.narrator.events(), Gate: s.gate, Secrets: s.secrets,
 		Retain: s.retain,
@@ -136,26 +136,14 @@ func (e *Engine) locked(ctx context.Context, s session, h *held, first *state.Sn
 // reload is the state as it is under the lock: what was read before it, unless somebody
 // wrote since.
 func (s session) reload(ctx context.Context, first *state.Snapshot) (*state.Snapshot, error) {
-	serial, err := s.store.Serial(ctx, s.partition)
+	serial, err := s.at.Store.Serial(ctx, s.at.Partition)
 	if err != nil {
 		return nil, err
 	}
 	if serial == first.Serial {
 		return first, nil
 	}
-	return s.store.Load(ctx, s.partition)
-}
-
-// secretsOf is what a run uses of secrets.
-func secretsOf(s Secrets, r apply.Recorder) apply.Secrets {
-	if s == nil {
-		return apply.Secrets{}
-	}
-	of := apply.Secrets{Resolve: s.Resolve, Digests: s, Unsealer: s, Recorder: r, Scrub: s.Scrub}
-	if narrow, ok := s.(interface{ Holds(text string) bool }); ok {
-		of.Holds = narrow.Holds
-	}
-	return of
+	return s.at.Load(ctx)
 }
 
 // move records that rows take the ids of renamed nodes, in one write, before anything else
@@ -170,7 +158,7 @@ func (e *Engine) move(ctx context.Context, s session, handle lease.Handle, p *pl
 		batch.PutRows[i] = row.Clone()
 		batch.PutRows[i].Epoch, batch.PutRows[i].UpdatedAt = fence.Epoch, e.Now()
 	}
-	return s.store.Commit(ctx, s.partition, fence, batch)
+	return s.at.Store.Commit(ctx, s.at.Partition, fence, batch)
 }
 
 // gained refuses a run when rows appeared, while it waited for the lock, that it does

@@ -196,7 +196,7 @@ func TestDeploy(t *testing.T) {
 	deploy := func() *engine.Result {
 		t.Helper()
 		res, err := d.engine.Apply(t.Context(), engine.ApplyRequest{
-			Compilation: d.mustLoad(data), Partition: partition, Store: d.store, Locker: d.locker, Owner: owner, OnFailure: plan.OnFailureHalt,
+			Compilation: d.mustLoad(data), Place: d.place(), Owner: owner, OnFailure: plan.OnFailureHalt,
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -110,14 +110,14 @@ func (a *aviary) sayError(where string, err error) {
 	a.sayError(where, errors.Unwrap(err))
 }
 
-func (a *aviary) session() (engine.Secrets, apply.Recorder) {
+func (a *aviary) session() engine.Secrets {
 	a.Helper()
 	registry, err := secrets.NewRegistry("", a.vault)
 	if err != nil {
 		a.Fatal(err)
 	}
 	s := secrets.NewSession(secrets.Options{Registry: registry, Keys: a.keys, Partition: a.at.Partition})
-	return censor{s, a.m}, censorRecorder{s.Recorder(), a.m}
+	return censor{s, a.m}
 }
 
 // compile says what a config becomes: its graph, its hashes and its artifact.
@@ -207,7 +207,7 @@ func (a *aviary) look(where string) {
 // plan plans without running.
 func (a *aviary) plan(where, text string, targets []string) *plan.Plan {
 	a.Helper()
-	s, _ := a.session()
+	s := a.session()
 	p, err := a.engine.Plan(a.Context(), engine.PlanRequest{Compilation: a.compile(text), Snapshot: a.at.load(a.T), OnFailure: plan.OnFailureRollback, Owner: owner, Targets: targets, Secrets: s})
 	a.sayError(where, err)
 	if err != nil {
@@ -220,9 +220,9 @@ func (a *aviary) plan(where, text string, targets []string) *plan.Plan {
 // apply applies and says all that comes of it.
 func (a *aviary) apply(where, text string, targets []string, onFailure string) error {
 	a.Helper()
-	s, r := a.session()
-	result, err := a.engine.Apply(a.Context(), engine.ApplyRequest{Compilation: a.compile(text), Partition: a.at.Partition, Store: a.at.Store,
-		Locker: a.at.Locker, Owner: owner, OnFailure: onFailure, Targets: targets, Secrets: s, Recorder: r, Report: true})
+	s := a.session()
+	result, err := a.engine.Apply(a.Context(), engine.ApplyRequest{Compilation: a.compile(text), Place: a.at.WithSecrets(s),
+		Owner: owner, OnFailure: onFailure, Targets: targets, Report: true})
 	a.sayResult(where, result, err)
 	return err
 }
@@ -259,9 +259,8 @@ func (a *aviary) mustFail(where string, err error) {
 
 func (a *aviary) refresh(where string, write, prune bool) {
 	a.Helper()
-	s, r := a.session()
-	drift, err := a.engine.Refresh(a.Context(), engine.RefreshRequest{Snapshot: a.at.load(a.T), Owner: owner, Secrets: s, Write: write, Prune: prune,
-		Partition: a.at.Partition, Store: a.at.Store, Locker: a.at.Locker, Recorder: r})
+	s := a.session()
+	drift, err := a.engine.Refresh(a.Context(), engine.RefreshRequest{Snapshot: a.at.load(a.T), Owner: owner, Place: a.at.WithSecrets(s), Write: write, Prune: prune})
 	a.sayError(where, err)
 	a.sayJSON(where+": drift", drift)
 	a.look(where)
@@ -269,9 +268,9 @@ func (a *aviary) refresh(where string, write, prune bool) {
 
 func (a *aviary) adopt(where, text, node, id string, allowDrift, dry bool) {
 	a.Helper()
-	s, r := a.session()
-	request := engine.ImportRequest{Compilation: a.compile(text), Partition: a.at.Partition, Store: a.at.Store, Locker: a.at.Locker,
-		Owner: owner, Secrets: s, Recorder: r, Node: node, ExternalID: id, AllowDrift: allowDrift, DryRun: dry, Force: true}
+	s := a.session()
+	request := engine.ImportRequest{Compilation: a.compile(text), Place: a.at.WithSecrets(s),
+		Owner: owner, Node: node, ExternalID: id, AllowDrift: allowDrift, DryRun: dry, Force: true}
 	report, err := a.engine.Import(a.Context(), request)
 	a.sayError(where, err)
 	a.sayJSON(where+": import", report)
@@ -280,8 +279,8 @@ func (a *aviary) adopt(where, text, node, id string, allowDrift, dry bool) {
 
 func (a *aviary) destroy(where string) error {
 	a.Helper()
-	s, _ := a.session()
-	result, err := a.engine.Destroy(a.Context(), engine.DestroyRequest{Partition: a.at.Partition, Store: a.at.Store, Locker: a.at.Locker, Owner: owner, Secrets: s})
+	s := a.session()
+	result, err := a.engine.Destroy(a.Context(), engine.DestroyRequest{Place: a.at.WithSecrets(s), Owner: owner})
 	a.sayResult(where, result, err)
 	return err
 }

@@ -103,24 +103,18 @@ func (c censor) Matches(recorded, text string, scopes ...string) (bool, error) {
 	return c.Session.Matches(recorded, text, scopes...)
 }
 
-// censorRecorder is the writing half.
-type censorRecorder struct {
-	*secrets.Recorder
-	m mutant
-}
-
-func (r censorRecorder) Seal(v any, owner, field string) (any, error) {
-	if r.m.open {
+func (c censor) Seal(v any, owner, field string) (any, error) {
+	if c.m.open {
 		return v, nil
 	}
-	return r.Recorder.Seal(v, owner, field)
+	return c.Session.Seal(v, owner, field)
 }
 
-func (r censorRecorder) Digest(text, scope string) (string, error) {
-	if r.m.bare {
+func (c censor) RecordDigest(text, scope string) (string, error) {
+	if c.m.bare {
 		return text, nil
 	}
-	return r.Recorder.Digest(text, scope)
+	return c.Session.RecordDigest(text, scope)
 }
 
 // narrowed are the nodes of the site: those of the network belong to another config.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
-	"github.com/atlantide-org/atlantide-operator/engine/lease"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/policy"
@@ -83,36 +82,16 @@ type PlanRequest struct {
 	Policies *policy.Set
 }
 
-// Secrets are the stores and the key material that one run may use.
-type Secrets interface {
-	// Resolve gives the value that a handle names. Its error is the reason as the store
-	// gives it, and holds no value.
-	Resolve(ctx context.Context, ref model.SecretRef) (string, error)
-	plan.SecretDigests
-	plan.Unsealer
-	// Seals reports whether there is key material: whether what a run writes of sensitive
-	// values is encrypted.
-	Seals() bool
-	// Scrub takes every value that Resolve gave out of a text (EX-41).
-	Scrub(text string) string
-}
-
 // ApplyRequest runs what is planned under the lock (engine.md 4.1).
 type ApplyRequest struct {
+	Place
 	Compilation *ir.Compilation
-	Partition   string
-	Store       state.Store
-	Locker      lease.Locker
 	Owner       string
 	OnFailure   string
 
 	// As in PlanRequest.
 	Targets, Replace []string
-	Secrets          Secrets
 	Policies         *policy.Set
-	// Recorder makes what the run writes of Secrets; nil = it writes no digest of a secret
-	// and seals nothing.
-	Recorder apply.Recorder
 	// Report asks for a report also when there is nothing to do, as a deploy gives one.
 	Report bool
 	// Parallelism is how many nodes are at work at once; 0 = the engine's.
@@ -130,17 +109,12 @@ type ApplyRequest struct {
 
 // DestroyRequest deletes recorded nodes of a partition from state alone (RF-17): every
 // one, or what Targets match and what is recorded of Envs, with all that was recorded to
-// depend on it.
+// depend on it. A secret that no longer resolves counts as absent (EX-17).
 type DestroyRequest struct {
-	Partition string
-	Store     state.Store
-	Locker    lease.Locker
-	Owner     string
-	Targets   []string
-	Envs      []string // names of environments
-	// Secrets are those that the recorded resources read; what does not resolve is absent
-	// (EX-17). nil = nothing does.
-	Secrets Secrets
+	Place
+	Owner   string
+	Targets []string
+	Envs    []string // names of environments
 	// Parallelism is how many nodes are at work at once; 0 = the engine's.
 	Parallelism int
 	Expect      string
@@ -150,32 +124,24 @@ type DestroyRequest struct {
 // RefreshRequest reads what a snapshot records (RF-1). With Write it records what it finds,
 // under the lock: of the rows of the snapshot, those that are still there (RF-6).
 type RefreshRequest struct {
+	Place    // without Write only its Secrets are used
 	Snapshot *state.Snapshot
 	Owner    string
-	Source   fs.FS   // what recorded resources of the config's files are compared with; nil = none
-	Secrets  Secrets // that the recorded resources read; nil = none resolves
+	Source   fs.FS // what recorded resources of the config's files are compared with; nil = none
 
 	Parallelism int // resources that are read at once; 0 = the engine's
 
-	Write     bool
-	Prune     bool // with Write: forget rows whose resource is gone
-	Partition string
-	Store     state.Store
-	Locker    lease.Locker
-	Recorder  apply.Recorder // as in ApplyRequest
+	Write bool
+	Prune bool // with Write: forget rows whose resource is gone
 }
 
 // ImportRequest takes resources that exist into the state (engine.md 5.2). Node is an id
 // or a pattern; ExternalID names the one resource that it stands for, where the type has
 // an id of its own, and IDField the field to put it on, if not the type's.
 type ImportRequest struct {
+	Place       // a dry run takes no lock
 	Compilation *ir.Compilation
-	Partition   string
-	Store       state.Store
-	Locker      lease.Locker // not asked in a dry run
 	Owner       string
-	Secrets     Secrets
-	Recorder    apply.Recorder // as in ApplyRequest
 
 	Node       string
 	ExternalID string

@@ -121,9 +121,13 @@ func (d *desk) compile(body string) *ir.Compilation {
 	return c
 }
 
+func (d *desk) place() engine.Place {
+	return engine.Place{Partition: partition, Store: d.store, Locker: d.locker}
+}
+
 func (d *desk) request(body string) engine.ApplyRequest {
 	d.Helper()
-	return engine.ApplyRequest{Compilation: d.compile(body), Partition: partition, Store: d.store, Locker: d.locker,
+	return engine.ApplyRequest{Compilation: d.compile(body), Place: d.place(),
 		Owner: owner, OnFailure: plan.OnFailureHalt}
 }
 
@@ -399,7 +403,7 @@ func TestRowsThatAppearWhileWaiting(t *testing.T) {
 		}
 		return h, err
 	})
-	_, err := d.engine.Destroy(t.Context(), engine.DestroyRequest{Partition: partition, Store: d.store, Locker: intruder, Owner: owner})
+	_, err := d.engine.Destroy(t.Context(), engine.DestroyRequest{Place: engine.Place{Partition: partition, Store: d.store, Locker: intruder}, Owner: owner})
 	wantKind(t, err, model.StateError, "s:local.File:new")
 	d.wantCalls(map[string]int{})
 }
@@ -521,7 +525,7 @@ func TestDestroyAndRefresh(t *testing.T) {
 		t.Errorf("verdicts %v, want %v", got, want)
 	}
 	clear(d.calls)
-	request := engine.DestroyRequest{Partition: partition, Store: d.store, Locker: d.locker, Owner: owner}
+	request := engine.DestroyRequest{Place: d.place(), Owner: owner}
 	result, err := d.engine.Destroy(t.Context(), request)
 	if err != nil || len(result.Report.Deleted) != 2 {
 		t.Errorf("destroy: %+v, %v", result, err)

@@ -201,7 +201,7 @@ func TestDestroyOfAnEnvironment(t *testing.T) {
 		if test.rows != nil {
 			d.rewrite(test.rows)
 		}
-		_, err := d.engine.Destroy(t.Context(), engine.DestroyRequest{Partition: partition, Store: d.store, Locker: d.locker, Owner: owner, Envs: []string{test.env}})
+		_, err := d.engine.Destroy(t.Context(), engine.DestroyRequest{Place: d.place(), Owner: owner, Envs: []string{test.env}})
 		if test.missing != "" {
 			wantKind(t, err, model.TargetError, test.missing)
 		} else if err != nil {

@@ -46,14 +46,6 @@ func (n *narrator) ofLock(handle lease.Handle, phase string, detail map[string]a
 	n.tell(apply.Event{RunID: handle.Fence().Holder, At: n.engine.Now(), Phase: phase, Detail: detail})
 }
 
-// ofLoss tells of a lock that was lost, unless the work under it did; in the middle of
-// a run that is told when it shows.
-func (n *narrator) ofLoss(h *held) {
-	if err := h.loss(); err != nil {
-		n.ofLock(h, lease.EventLost, map[string]any{"owner": h.Fence().Holder, "reason": err.Error()})
-	}
-}
-
 // ofRenewals tells of every renewal of a lock that tells of them itself.
 func (n *narrator) ofRenewals(handle lease.Handle) {
 	observed, ok := handle.(lease.Observed)

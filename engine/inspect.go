@@ -7,7 +7,6 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/graph"
-	"github.com/atlantide-org/atlantide-operator/engine/lease"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -19,13 +18,13 @@ func (e *Engine) Refresh(ctx context.Context, req RefreshRequest) (*apply.Drift,
 	r := &apply.Refresh{
 		Provider: e.provider, Schemas: e.Registry.Schemas(), Owner: req.Owner, Source: req.Source,
 		Parallelism: cmp.Or(req.Parallelism, e.parallelism()), NodeTimeout: e.nodeTimeout(), DrainGrace: e.drainGrace(),
-		Secrets: secretsOf(req.Secrets, req.Recorder), Prune: req.Prune,
+		Secrets: secretsForRun(req.Secrets), Prune: req.Prune,
 	}
 	if !req.Write {
 		return r.Run(ctx, req.Snapshot)
 	}
 	var drift *apply.Drift
-	err := e.recording(ctx, req.Locker, req.Store, req.Partition, func(record *apply.Record, now *state.Snapshot) error {
+	err := e.recording(ctx, req.Place, func(record *apply.Record, now *state.Snapshot) error {
 		r.Record = record
 		var err error
 		drift, err = r.Run(ctx, known(req.Snapshot, now))
@@ -61,17 +60,17 @@ func (e *Engine) Import(ctx context.Context, req ImportRequest) (*apply.ImportRe
 	m := &apply.Import{
 		Provider: e.provider, Schemas: e.Registry.Schemas(), Compilation: req.Compilation, Graph: g, Owner: req.Owner,
 		NodeTimeout: e.nodeTimeout(), DrainGrace: e.drainGrace(), NewID: e.NewID,
-		Secrets: secretsOf(req.Secrets, req.Recorder), Force: req.Force, AllowDrift: req.AllowDrift,
+		Secrets: secretsForRun(req.Secrets), Force: req.Force, AllowDrift: req.AllowDrift,
 	}
 	if req.DryRun {
-		snapshot, err := req.Store.Load(ctx, req.Partition)
+		snapshot, err := req.Load(ctx)
 		if err != nil {
 			return nil, err
 		}
 		return m.Run(ctx, snapshot, requests)
 	}
 	var report *apply.ImportReport
-	err = e.recording(ctx, req.Locker, req.Store, req.Partition, func(record *apply.Record, now *state.Snapshot) error {
+	err = e.recording(ctx, req.Place, func(record *apply.Record, now *state.Snapshot) error {
 		m.Record = record
 		var err error
 		report, err = m.Run(ctx, now, requests)
@@ -112,12 +111,10 @@ func isNodeID(pattern string) bool {
 }
 
 // recording does work under the lock, over the state as it is under it.
-func (e *Engine) recording(ctx context.Context, locker lease.Locker, store state.Store, partition string,
-	work func(record *apply.Record, now *state.Snapshot) error) error {
-	at := StatePlace{Partition: partition, Store: store, Locker: locker}
+func (e *Engine) recording(ctx context.Context, at Place, work func(record *apply.Record, now *state.Snapshot) error) error {
 	return e.underLock(ctx, at, func(h *held, now *state.Snapshot) error {
 		return h.fenced(work(&apply.Record{
-			Store: store, Partition: partition, Lease: h, Timeout: e.nodeTimeout(), Now: e.Now, Events: h.narrator.events(),
+			Store: at.Store, Partition: at.Partition, Lease: h, Timeout: e.nodeTimeout(), Now: e.Now, Events: h.narrator.events(),
 		}, now))
 	})
 }

@@ -25,7 +25,7 @@ func (i *install) applySecretly(body string) (*engine.Result, error) {
 	i.Helper()
 	session := i.session()
 	req := i.request(body)
-	req.Secrets, req.Recorder = session, session.Recorder()
+	req.Secrets = session
 	return i.engine.Apply(i.Context(), req)
 }
 
@@ -53,7 +53,7 @@ func TestCanary(t *testing.T) {
 	_, err = i.applySecretly(blocked)
 	wantKind(t, err, model.ProviderError, "s:local.File:deep")
 	said = append(said, err.Error(), i.everything())
-	drift, err := i.engine.Refresh(t.Context(), engine.RefreshRequest{Snapshot: i.snapshot(), Owner: owner, Secrets: i.session()})
+	drift, err := i.engine.Refresh(t.Context(), engine.RefreshRequest{Snapshot: i.snapshot(), Owner: owner, Place: engine.Place{Secrets: i.session()}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +103,7 @@ func TestSealedPassword(t *testing.T) {
 	}
 	session := i.session()
 	req := i.request("pass")
-	req.Compilation, req.Secrets, req.Recorder = c, session, session.Recorder()
+	req.Compilation, req.Secrets = c, session
 	result, err := i.engine.Apply(t.Context(), req)
 	if err != nil {
 		t.Fatal(err)
@@ -154,7 +154,7 @@ func TestRefreshUnderItsLock(t *testing.T) {
 	d.remove("b")
 	meanwhile := interposed(d.locker, func() { d.mustApply("File('b', path='b')\nFile('c', path='c')"); d.remove("c") })
 	drift, err := d.engine.Refresh(t.Context(), engine.RefreshRequest{
-		Snapshot: before, Owner: owner, Write: true, Prune: true, Partition: partition, Store: d.store, Locker: meanwhile,
+		Snapshot: before, Owner: owner, Write: true, Prune: true, Place: engine.Place{Partition: partition, Store: d.store, Locker: meanwhile},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -173,13 +173,13 @@ func TestRefreshUnderItsLock(t *testing.T) {
 func TestImport(t *testing.T) {
 	d := newDesk(t)
 	d.mustApply("File('a', path='a', content='x')\nFile('b', path='b', content='y')")
-	if _, err := d.engine.Destroy(t.Context(), engine.DestroyRequest{Partition: partition, Store: d.store, Locker: d.locker, Owner: owner}); err != nil {
+	if _, err := d.engine.Destroy(t.Context(), engine.DestroyRequest{Place: d.place(), Owner: owner}); err != nil {
 		t.Fatal(err)
 	}
 	d.write("a", "x")
 	body := "File('a', path='a', content='x')\nFile('b', path='b', content='y')"
 	req := engine.ImportRequest{
-		Compilation: d.compile(body), Partition: partition, Store: d.store, Locker: d.locker, Owner: owner, Node: "s:local.File:*", DryRun: true,
+		Compilation: d.compile(body), Place: d.place(), Owner: owner, Node: "s:local.File:*", DryRun: true,
 	}
 	locks := d.locks.Load()
 	report, err := d.engine.Import(t.Context(), req)

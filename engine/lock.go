@@ -28,7 +28,9 @@ func (e *Engine) holding(ctx context.Context, locker lease.Locker, work func(h *
 	h.narrator.ofLock(h, lease.EventAcquire, map[string]any{"owner": h.Fence().Holder})
 	h.narrator.ofRenewals(handle)
 	err = work(h)
-	h.narrator.ofLoss(h)
+	if lost := h.loss(); lost != nil { // the narrator drops it if the work has reported it already
+		h.narrator.ofLock(h, lease.EventLost, map[string]any{"owner": h.Fence().Holder, "reason": lost.Error()})
+	}
 	if h.inFlight = h.abandoned; h.inFlight {
 		return err
 	}
@@ -36,9 +38,9 @@ func (e *Engine) holding(ctx context.Context, locker lease.Locker, work func(h *
 }
 
 // underLock does work with the state of a place as it is under its lock.
-func (e *Engine) underLock(ctx context.Context, at StatePlace, work func(h *held, current *state.Snapshot) error) error {
+func (e *Engine) underLock(ctx context.Context, at Place, work func(h *held, current *state.Snapshot) error) error {
 	return e.holding(ctx, at.Locker, func(h *held) error {
-		current, err := at.Store.Load(ctx, at.Partition)
+		current, err := at.Load(ctx)
 		if err != nil {
 			return err
 		}

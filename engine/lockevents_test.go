@@ -75,9 +75,8 @@ func TestRenewalsAreEvents(t *testing.T) {
 			t.Fatal(err)
 		}
 		result, err := e.Apply(t.Context(), engine.ApplyRequest{
-			Compilation: compilation, Partition: partition, Store: store, Owner: owner, OnFailure: plan.OnFailureHalt,
-			Locker: &lease.Stored{Records: flaky{store, new(int)}, Partition: partition,
-				Times: lease.Times{TTL: time.Minute, Renew: 20 * time.Second, Grace: 10 * time.Second}},
+			Compilation: compilation, Place: engine.Place{Partition: partition, Store: store, Locker: &lease.Stored{Records: flaky{store, new(int)}, Partition: partition,
+				Times: lease.Times{TTL: time.Minute, Renew: 20 * time.Second, Grace: 10 * time.Second}}}, Owner: owner, OnFailure: plan.OnFailureHalt,
 		})
 		if err != nil || !slices.Equal(result.Report.Created, []string{"s:local.Null:a"}) {
 			t.Fatalf("%+v, %v", result.Report, err)
@@ -119,22 +118,22 @@ func TestLocksAreEvents(t *testing.T) {
 	works := map[string]func(d *desk, at place, c *ir.Compilation) error{
 		"a run": func(d *desk, at place, _ *ir.Compilation) error {
 			_, err := d.engine.Apply(d.Context(), engine.ApplyRequest{Compilation: d.compile("File('b', path='b')"),
-				Partition: at.Partition, Store: at.Store, Locker: at.Locker, Owner: owner, OnFailure: plan.OnFailureHalt})
+				Place: at.Place, Owner: owner, OnFailure: plan.OnFailureHalt})
 			return err
 		},
 		"a refresh": func(d *desk, at place, _ *ir.Compilation) error {
 			d.remove("a")
 			_, err := d.engine.Refresh(d.Context(), engine.RefreshRequest{
-				Snapshot: at.load(d.T), Owner: owner, Write: true, Partition: at.Partition, Store: at.Store, Locker: at.Locker})
+				Snapshot: at.load(d.T), Owner: owner, Write: true, Place: at.Place})
 			return err
 		},
 		"an import": func(d *desk, at place, c *ir.Compilation) error {
 			_, err := d.engine.Import(d.Context(), engine.ImportRequest{Compilation: c, Node: "s:local.File:a", Force: true,
-				Partition: at.Partition, Store: at.Store, Locker: at.Locker, Owner: owner})
+				Place: at.Place, Owner: owner})
 			return err
 		},
 		"a state command": func(d *desk, at place, _ *ir.Compilation) error {
-			return d.engine.RemoveState(d.Context(), at.StatePlace, at.load(d.T), []string{"s:local.File:a"}, false, nil)
+			return d.engine.RemoveState(d.Context(), at.Place, at.load(d.T), []string{"s:local.File:a"}, false, nil)
 		},
 		"a migration": func(d *desk, at place, _ *ir.Compilation) error {
 			_, err := d.migrate(d.T, newPlace(d.T, "a place to come from", memory.New()), at, true)
@@ -157,7 +156,7 @@ func TestLocksAreEvents(t *testing.T) {
 				store := &troubled{lockedStore: memory.New(), t: t}
 				at := newPlace(t, "the place", store)
 				compilation := d.compile("File('a', path='a')")
-				if _, err := d.engine.Apply(t.Context(), engine.ApplyRequest{Compilation: compilation, Partition: at.Partition, Store: at.Store, Locker: at.Locker,
+				if _, err := d.engine.Apply(t.Context(), engine.ApplyRequest{Compilation: compilation, Place: at.Place,
 					Owner: owner, OnFailure: plan.OnFailureHalt}); err != nil {
 					t.Fatal(err)
 				}
@@ -204,7 +203,7 @@ func TestLockOfWorkThatPanics(t *testing.T) {
 }
 
 // watched is a place whose lock must be left to lapse.
-func watched(t *testing.T, at place) engine.StatePlace {
+func watched(t *testing.T, at place) engine.Place {
 	t.Helper()
 	h := &lapsing{}
 	t.Cleanup(func() {
@@ -218,7 +217,7 @@ func watched(t *testing.T, at place) engine.StatePlace {
 		h.Handle, err = inner.Acquire(ctx)
 		return h, err
 	})
-	return at.StatePlace
+	return at.Place
 }
 
 type lapsing struct {

@@ -114,7 +114,7 @@ func TestTargetedDestroy(t *testing.T) {
 		t.Fatalf("%+v, %v", p, err)
 	}
 	result, err := d.engine.Destroy(t.Context(), engine.DestroyRequest{
-		Partition: partition, Store: d.store, Locker: d.locker, Owner: owner, Targets: []string{"*:receipt"},
+		Place: d.place(), Owner: owner, Targets: []string{"*:receipt"},
 	})
 	if err != nil || !slices.Equal(result.Report.Deleted, []string{receiptID}) || len(result.Report.Noop) > 0 {
 		t.Fatalf("%+v, %v", result.Report, err)
@@ -136,7 +136,10 @@ func TestRefusedPlanIsReturned(t *testing.T) {
 }
 
 // noSecrets is a store without any, and without a key.
-type noSecrets struct{ asked int }
+type noSecrets struct {
+	engine.Secrets // nil: a plan that called anything else would panic
+	asked          int
+}
 
 func (s *noSecrets) Resolve(context.Context, model.SecretRef) (string, error) {
 	s.asked++
@@ -152,8 +155,6 @@ func (*noSecrets) Matches(string, string, ...string) (bool, error) {
 func (*noSecrets) Unseal(any, string, string) (any, error) { return nil, errors.New("no key") }
 
 func (*noSecrets) Seals() bool { return false }
-
-func (*noSecrets) Scrub(text string) string { return text }
 
 func TestSecretsReachThePlan(t *testing.T) {
 	d := newDesk(t)

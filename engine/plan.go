@@ -42,17 +42,6 @@ func (e *Engine) Plan(ctx context.Context, req PlanRequest) (*plan.Plan, error) 
 	return p, req.Compilation.Located(err)
 }
 
-// secretsForPlan is what planning uses of secrets; nil = none.
-func secretsForPlan(ctx context.Context, s Secrets) plan.Secrets {
-	if s == nil {
-		return plan.Secrets{}
-	}
-	return plan.Secrets{
-		Resolve: func(ref model.SecretRef) (string, error) { return s.Resolve(ctx, ref) },
-		Digests: s, Unsealer: s,
-	}
-}
-
 // PlanDestroy plans the deletion of everything that a snapshot records (RF-17); it is
 // the plan that Destroy makes under its lock. secrets are those of DestroyRequest.
 func (e *Engine) PlanDestroy(ctx context.Context, snapshot *state.Snapshot, secrets Secrets) (*plan.Plan, error) {

@@ -38,7 +38,7 @@ func TestPoliciesAreAskedBeforeTheLock(t *testing.T) {
 		t.Errorf("PL-13: violations %+v", result.Plan.Violations)
 	}
 	d.wantFiles(map[string]string{"moved": ""})
-	if _, err := d.engine.Destroy(t.Context(), engine.DestroyRequest{Partition: partition, Store: d.store, Locker: d.locker, Owner: owner}); err != nil {
+	if _, err := d.engine.Destroy(t.Context(), engine.DestroyRequest{Place: d.place(), Owner: owner}); err != nil {
 		t.Errorf("PL-15: destroying asks no policy: %v", err)
 	}
 }

@@ -21,7 +21,7 @@ import (
 
 // at is a request for a place.
 func (d *desk) at(p place, c *ir.Compilation) engine.ApplyRequest {
-	return engine.ApplyRequest{Compilation: c, Partition: p.Partition, Store: p.Store, Locker: p.Locker, Owner: owner, OnFailure: plan.OnFailureRollback}
+	return engine.ApplyRequest{Compilation: c, Place: p.Place, Owner: owner, OnFailure: plan.OnFailureRollback}
 }
 
 // TestPartitionsOfOneStore: of two Stacks in one store neither plans anything of the other,
@@ -40,7 +40,7 @@ func TestPartitionsOfOneStore(t *testing.T) {
 	if result := d.mustApply("File('a', path='a', content='ours')\noutput('o', 'ours')"); result.Report != nil {
 		t.Errorf("the first one is not steady any more: %+v", result.Report)
 	}
-	if _, err := d.engine.Destroy(t.Context(), engine.DestroyRequest{Partition: other, Store: d.store, Locker: request.Locker, Owner: request.Owner}); err != nil {
+	if _, err := d.engine.Destroy(t.Context(), engine.DestroyRequest{Place: engine.Place{Partition: other, Store: d.store, Locker: request.Locker}, Owner: request.Owner}); err != nil {
 		t.Fatal(err)
 	}
 	d.wantCalls(map[string]int{"create": 2, "delete": 1})
@@ -213,7 +213,7 @@ func TestErrorsOfAGateAreTheGates(t *testing.T) {
 	i := secretiveInstall(t)
 	session := i.session()
 	request := i.request(secretive)
-	request.Secrets, request.Recorder = session, session.Recorder()
+	request.Secrets = session
 	withdrawn := model.Errorf(model.PlanDriftError, model.ClassUser, "the approval was withdrawn")
 	request.Gate = func(context.Context, apply.Phase, *plan.Plan) error { return withdrawn }
 	if _, err := i.engine.Apply(t.Context(), request); !errors.Is(err, withdrawn) {

@@ -13,13 +13,6 @@ import (
 // State that is brought to another partition is sealed anew, and so is what a release
 // wrote that bound nothing.
 
-// StateSecrets open what is sealed in a partition.
-type StateSecrets interface {
-	// Reseal is v with what is sealed in it opened, and sealed again by seal. owner and
-	// field are those of plan.Unsealer.
-	Reseal(v any, owner, field string, seal func(v any, owner, field string) (any, error)) (any, error)
-}
-
 // ImportSecrets make ours what release 0.3 wrote of secrets. They never make a key.
 type ImportSecrets interface {
 	// Adopt is v with what is sealed in it sealed as this release does.
@@ -49,7 +42,7 @@ func Imported(s ImportSecrets, newID func() string) func(context.Context, *state
 // rebound is the snapshot with what is sealed in it bound to the partition that it is
 // brought to. It is run under the lock of that partition. Within one partition it is as it
 // was, for which no key is needed.
-func (e *Engine) rebound(s *state.Snapshot, from, to StatePlace) (*state.Snapshot, error) {
+func (e *Engine) rebound(s *state.Snapshot, from, to Place) (*state.Snapshot, error) {
 	if from.Partition == to.Partition {
 		return s, nil
 	}
@@ -58,11 +51,11 @@ func (e *Engine) rebound(s *state.Snapshot, from, to StatePlace) (*state.Snapsho
 		switch {
 		case !model.HoldsSealed(v):
 			return v, nil
-		case from.Secrets == nil || to.Recorder == nil:
+		case from.Secrets == nil || to.Secrets == nil:
 			return nil, unsealable(from, to)
 		}
 		return from.Secrets.Reseal(v, owner, field, func(plain any, owner, field string) (any, error) {
-			sealed, err := to.Recorder.Seal(plain, owner, field)
+			sealed, err := to.Secrets.Seal(plain, owner, field)
 			if err == nil && !model.HoldsSealed(sealed) && !e.PlainSecrets {
 				err = unsealable(from, to)
 			}
@@ -71,7 +64,7 @@ func (e *Engine) rebound(s *state.Snapshot, from, to StatePlace) (*state.Snapsho
 	})
 }
 
-func unsealable(from, to StatePlace) error {
+func unsealable(from, to Place) error {
 	return model.Errorf(model.SecretsError, model.ClassUser,
 		"it is sealed for %s, and there is no key to open it and to seal it for %s; provide the install keys of both", from.Label, to.Label)
 }

@@ -28,10 +28,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state/statetest"
 )
 
-var (
-	_ engine.StateSecrets  = (*secrets.Session)(nil)
-	_ engine.ImportSecrets = (*secrets.Session)(nil)
-)
+var _ engine.ImportSecrets = (*secrets.Session)(nil)
 
 // rawInstallKey is 32 times the byte; each makes another key.
 func rawInstallKey(b byte) []byte { return bytes.Repeat([]byte{b}, secrets.KeySize) }
@@ -53,7 +50,7 @@ func sealedPlace(t *testing.T, partition string, key byte) place {
 	p.Locker.(*lease.Stored).Partition = partition
 	if key != 0 {
 		session := sealingIn(t, partition, key)
-		p.Secrets, p.Recorder = session, session.Recorder()
+		p.Secrets = session
 	}
 	return p
 }
@@ -113,7 +110,7 @@ func opens(t *testing.T, s *state.Snapshot, by *secrets.Session) map[string]any 
 func TestSealedStateMoves(t *testing.T) {
 	d := newDesk(t)
 	from, to, third := sealedPlace(t, "one", 1), sealedPlace(t, "two", 2), sealedPlace(t, "three", 1)
-	batch, plain := confidential(t, from.Recorder.Seal)
+	batch, plain := confidential(t, from.Secrets.Seal)
 	from.write(t, batch)
 	before := from.load(t)
 	if _, err := d.migrate(t, from, to, false); err != nil {
@@ -127,8 +124,8 @@ func TestSealedStateMoves(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	restore.From = &to.StatePlace
-	if err := d.engine.RestoreState(t.Context(), third.StatePlace, restore); err != nil {
+	restore.From = &to.Place
+	if err := d.engine.RestoreState(t.Context(), third.Place, restore); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(plain, opens(t, third.load(t), sealingIn(t, "three", 1))); diff != "" {
@@ -144,7 +141,7 @@ func TestSealedStateStays(t *testing.T) {
 	d := newDesk(t)
 	from, to := sealedPlace(t, "one", 0), sealedPlace(t, "one", 0)
 	to.Label = "another store"
-	batch, plain := confidential(t, sealingIn(t, "one", 1).Recorder().Seal)
+	batch, plain := confidential(t, sealingIn(t, "one", 1).Seal)
 	from.write(t, batch)
 	if _, err := d.migrate(t, from, to, false); err != nil {
 		t.Fatal(err)
@@ -152,7 +149,7 @@ func TestSealedStateStays(t *testing.T) {
 	sameState(t, "to another store", from.load(t), to.load(t))
 	restore, err := d.engine.PreviewRestore(to.load(t), from.load(t), true)
 	if err == nil {
-		err = d.engine.RestoreState(t.Context(), to.StatePlace, restore)
+		err = d.engine.RestoreState(t.Context(), to.Place, restore)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -177,7 +174,7 @@ func TestSealedStateRefuses(t *testing.T) {
 		t.Run(tc.why, func(t *testing.T) {
 			d := newDesk(t)
 			from, to := sealedPlace(t, "one", tc.opens), sealedPlace(t, "two", tc.to)
-			batch, _ := confidential(t, sealingIn(t, "one", tc.from).Recorder().Seal)
+			batch, _ := confidential(t, sealingIn(t, "one", tc.from).Seal)
 			from.write(t, batch)
 			_, err := d.migrate(t, from, to, false)
 			if !model.IsKind(err, model.SecretsError) || model.ClassOf(err) != model.ClassUser || strings.Contains(err.Error(), "sentinel") {
@@ -196,8 +193,8 @@ func TestSealedStateRefuses(t *testing.T) {
 	t.Run("a destination that seals nothing", func(t *testing.T) {
 		d := newDesk(t)
 		from, to := sealedPlace(t, "one", 1), sealedPlace(t, "two", 0)
-		to.Recorder = secrets.NewSession(secrets.Options{Partition: "two"}).Recorder()
-		batch, _ := confidential(t, from.Recorder.Seal)
+		to.Secrets = secrets.NewSession(secrets.Options{Partition: "two"})
+		batch, _ := confidential(t, from.Secrets.Seal)
 		from.write(t, batch)
 		if _, err := d.migrate(t, from, to, false); !model.IsKind(err, model.SecretsError) {
 			t.Errorf("error %v", err)
@@ -331,7 +328,7 @@ func TestImportedSnapshot(t *testing.T) {
 	p := localPlace(t)
 	restore, err := d.engine.PreviewRestore(p.load(t), file.Snapshot, false)
 	if err == nil {
-		err = d.engine.RestoreState(t.Context(), p.StatePlace, restore)
+		err = d.engine.RestoreState(t.Context(), p.Place, restore)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -365,7 +362,7 @@ func TestSourceFileIsSealed(t *testing.T) {
 		}
 		s := session()
 		result, err := d.engine.Apply(t.Context(), engine.ApplyRequest{
-			Compilation: c, Partition: partition, Store: d.store, Locker: d.locker, Owner: owner, OnFailure: plan.OnFailureHalt, Secrets: s, Recorder: s.Recorder(),
+			Compilation: c, Place: d.place().WithSecrets(s), Owner: owner, OnFailure: plan.OnFailureHalt,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -389,7 +386,7 @@ func TestSourceFileIsSealed(t *testing.T) {
 			t.Errorf("the same text again did %+v", again.Report)
 		}
 		drift, err := d.engine.Refresh(t.Context(), engine.RefreshRequest{
-			Snapshot: d.snapshot(), Owner: owner, Source: sourcetree.Texts(map[string]string{"motd.txt": text}), Secrets: session(),
+			Snapshot: d.snapshot(), Owner: owner, Source: sourcetree.Texts(map[string]string{"motd.txt": text}), Place: engine.Place{Secrets: session()},
 		})
 		if err != nil || len(drift.Nodes) != 2 || len(drift.Nodes[0].Changed)+len(drift.Nodes[1].Changed) > 0 {
 			t.Errorf("drift %+v, %v", drift, err)

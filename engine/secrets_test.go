@@ -94,7 +94,7 @@ func (i *install) applied(body string) *state.Snapshot {
 			if !asked {
 				continue
 			}
-			if row.SecretDigests[field], err = s.Recorder().Digest(text, row.RowUID+":"+field); err != nil {
+			if row.SecretDigests[field], err = s.RecordDigest(text, row.RowUID+":"+field); err != nil {
 				i.Fatal(err)
 			}
 		}

@@ -43,8 +43,8 @@ func TestSecretsOfAnApply(t *testing.T) {
 	run := func() *engine.Result {
 		t.Helper()
 		s := session()
-		result, err := i.engine.Apply(t.Context(), engine.ApplyRequest{Compilation: i.mustLoad(artifact), Partition: at.Partition, Store: at.Store, Locker: at.Locker, Owner: owner,
-			OnFailure: plan.OnFailureHalt, Secrets: s, Recorder: s.Recorder()})
+		result, err := i.engine.Apply(t.Context(), engine.ApplyRequest{Compilation: i.mustLoad(artifact), Place: at.WithSecrets(s), Owner: owner,
+			OnFailure: plan.OnFailureHalt})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -90,7 +90,7 @@ func TestUnsealedWithoutKeyMaterial(t *testing.T) {
 		at := localPlace(t)
 		s := secrets.NewSession(secrets.Options{Partition: state.CommandLinePartition})
 		_, err := d.engine.Apply(t.Context(), engine.ApplyRequest{Compilation: d.compileText("from atlantide.providers.random import Password\nPassword('p', length=8)\n"),
-			Partition: at.Partition, Store: at.Store, Locker: at.Locker, Owner: owner, OnFailure: plan.OnFailureHalt, Secrets: s, Recorder: s.Recorder()})
+			Place: at.WithSecrets(s), Owner: owner, OnFailure: plan.OnFailureHalt})
 		if (err != nil) != refused {
 			t.Errorf("plain secrets %t: error %v", plainSecrets, err)
 		}
@@ -118,8 +118,8 @@ func TestDestroyFindsWhatIsSealed(t *testing.T) {
 	s := session()
 	c := i.compileText("from atlantide.core import Stack\nfrom atlantide.providers.local import File\nfrom atlantide.providers.random import Password\n" +
 		"with Stack('s', region='r'):\n    p = Password('p', length=12)\n    File('drawn', path=p.result, content='x')\n")
-	if _, err := i.engine.Apply(t.Context(), engine.ApplyRequest{Compilation: c, Partition: at.Partition, Store: at.Store, Locker: at.Locker, Owner: owner,
-		OnFailure: plan.OnFailureHalt, Secrets: s, Recorder: s.Recorder()}); err != nil {
+	if _, err := i.engine.Apply(t.Context(), engine.ApplyRequest{Compilation: c, Place: at.WithSecrets(s), Owner: owner,
+		OnFailure: plan.OnFailureHalt}); err != nil {
 		t.Fatal(err)
 	}
 	const id = "s:local.File:drawn"
@@ -134,7 +134,7 @@ func TestDestroyFindsWhatIsSealed(t *testing.T) {
 	if err != nil || len(shown.Warnings) > 0 {
 		t.Errorf("with the key the plan warns: %v, %v", shown.Warnings, err)
 	}
-	result, err := i.engine.Destroy(t.Context(), engine.DestroyRequest{Partition: at.Partition, Store: at.Store, Locker: at.Locker, Owner: owner, Secrets: session()})
+	result, err := i.engine.Destroy(t.Context(), engine.DestroyRequest{Place: at.WithSecrets(session()), Owner: owner})
 	if err != nil || len(result.Plan.Warnings) > 0 || len(result.Report.Orphaned) > 0 {
 		t.Errorf("the run warns of %v and reports %+v, %v", result.Plan.Warnings, result.Report, err)
 	}

@@ -186,8 +186,8 @@ func outputTargets(text string) []string {
 func (d *outputDesk) apply(text string) *engine.Result {
 	d.Helper()
 	s := d.session()
-	result, err := d.engine.Apply(d.Context(), engine.ApplyRequest{Compilation: d.compile(text), Partition: d.at.Partition, Store: d.at.Store,
-		Locker: d.at.Locker, Owner: owner, OnFailure: plan.OnFailureHalt, Targets: outputTargets(text), Secrets: s, Recorder: s.Recorder()})
+	result, err := d.engine.Apply(d.Context(), engine.ApplyRequest{Compilation: d.compile(text), Place: d.at.WithSecrets(s),
+		Owner: owner, OnFailure: plan.OnFailureHalt, Targets: outputTargets(text)})
 	if err != nil {
 		d.Fatal(err)
 	}

@@ -30,7 +30,7 @@ func (d *desk) applyWith(files map[string]string, text string) *engine.Result {
 		d.Fatal(err)
 	}
 	res, err := d.engine.Apply(d.Context(), engine.ApplyRequest{
-		Compilation: c, Partition: partition, Store: d.store, Locker: d.locker, Owner: owner, OnFailure: plan.OnFailureHalt,
+		Compilation: c, Place: d.place(), Owner: owner, OnFailure: plan.OnFailureHalt,
 	})
 	if err != nil {
 		d.Fatal(err)

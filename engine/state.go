@@ -7,23 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/atlantide-org/atlantide-operator/engine/apply"
-	"github.com/atlantide-org/atlantide-operator/engine/lease"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
-
-// StatePlace is one partition of a store, its lock, and how errors name it.
-type StatePlace struct {
-	Label     string // of the target, without credentials (RF-28)
-	Partition string
-	Store     state.Store
-	Locker    lease.Locker
-	// Secrets open and Recorder seals what is sensitive in the partition. They are needed
-	// only where something sealed is brought to another partition, or comes from one.
-	Secrets  StateSecrets
-	Recorder apply.Recorder
-}
 
 // KeepSnapshot keeps a snapshot that is taken under the lock; an error ends what it was
 // taken for before anything is written.
@@ -112,7 +98,7 @@ func RemovableState(s *state.Snapshot, ids []string, force bool) ([]*state.Row, 
 // RemoveState forgets recorded nodes and calls no provider: what they stand for stays and
 // would be made again. preview is the state that the removal was shown for. With keep, the
 // whole state is kept first, and a state that gained a row since is refused (RF-22).
-func (e *Engine) RemoveState(ctx context.Context, at StatePlace, preview *state.Snapshot, ids []string, force bool, keep KeepSnapshot) error {
+func (e *Engine) RemoveState(ctx context.Context, at Place, preview *state.Snapshot, ids []string, force bool, keep KeepSnapshot) error {
 	if _, err := RemovableState(preview, ids, force); err != nil {
 		return err
 	}
@@ -141,7 +127,7 @@ func (e *Engine) RemoveState(ctx context.Context, at StatePlace, preview *state.
 }
 
 // refuseGained refuses a state that has rows which it had not when it was looked at.
-func refuseGained(at StatePlace, before, now *state.Snapshot) error {
+func refuseGained(at Place, before, now *state.Snapshot) error {
 	had := recorded(before)
 	var gained []string
 	for id := range recorded(now) {
@@ -157,7 +143,7 @@ func refuseGained(at StatePlace, before, now *state.Snapshot) error {
 }
 
 // commitState writes under the lock, unless it was lost meanwhile.
-func (e *Engine) commitState(ctx context.Context, at StatePlace, h *held, batch state.Batch) error {
+func (e *Engine) commitState(ctx context.Context, at Place, h *held, batch state.Batch) error {
 	if err := h.Check(); err != nil {
 		return err
 	}

@@ -30,7 +30,7 @@ type lockedStore interface {
 
 // place is a state of a command line, its lock included.
 type place struct {
-	engine.StatePlace
+	engine.Place
 	locks lockedStore
 }
 
@@ -40,7 +40,7 @@ func newPlace(t *testing.T, label string, store lockedStore) place {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return place{locks: store, StatePlace: engine.StatePlace{Label: label, Partition: state.CommandLinePartition, Store: store,
+	return place{locks: store, Place: engine.Place{Label: label, Partition: state.CommandLinePartition, Store: store,
 		Locker: &lease.Stored{Records: store, Partition: state.CommandLinePartition, Times: times}}}
 }
 
@@ -157,7 +157,7 @@ func TestRemoveState(t *testing.T) {
 		p.write(t, populated())
 		before := p.load(t)
 		var kept *state.Snapshot
-		err := d.engine.RemoveState(t.Context(), p.StatePlace, before, c.ids, c.force, func(_ context.Context, s *state.Snapshot) error {
+		err := d.engine.RemoveState(t.Context(), p.Place, before, c.ids, c.force, func(_ context.Context, s *state.Snapshot) error {
 			kept = s
 			return nil
 		})
@@ -205,7 +205,7 @@ func TestRemoveStateThatMoved(t *testing.T) {
 		preview := p.load(t)
 		p.write(t, c.moved)
 		before := p.load(t)
-		err := d.engine.RemoveState(t.Context(), p.StatePlace, preview, []string{webID}, false, c.keep)
+		err := d.engine.RemoveState(t.Context(), p.Place, preview, []string{webID}, false, c.keep)
 		if (err == nil) != c.ok {
 			t.Errorf("%s: %v", c.reason, err)
 		}
@@ -222,11 +222,11 @@ func TestBackupAndRestore(t *testing.T) {
 	from, path := localPlace(t), filepath.Join(t.TempDir(), "s"+snapshot.Suffix)
 	from.write(t, populated())
 	keep := func(_ context.Context, s *state.Snapshot) error { return snapshot.Write(path, s, false) }
-	if err := d.engine.BackupState(t.Context(), from.StatePlace, keep); err != nil {
+	if err := d.engine.BackupState(t.Context(), from.Place, keep); err != nil {
 		t.Fatal(err)
 	}
 	from.free(t)
-	if err := d.engine.BackupState(t.Context(), from.StatePlace, keep); err == nil {
+	if err := d.engine.BackupState(t.Context(), from.Place, keep); err == nil {
 		t.Error("a backup wrote over another")
 	}
 	file, err := snapshot.Read(path)
@@ -248,7 +248,7 @@ func TestBackupAndRestore(t *testing.T) {
 			t.Errorf("%s: restored %v, forgotten %v", kind, restore.Restored, restore.Forgotten)
 		}
 		serial := to.load(t).Serial
-		if err := d.engine.RestoreState(t.Context(), to.StatePlace, restore); err != nil {
+		if err := d.engine.RestoreState(t.Context(), to.Place, restore); err != nil {
 			t.Fatal(err)
 		}
 		sameState(t, kind, from.load(t), to.load(t))
@@ -256,7 +256,7 @@ func TestBackupAndRestore(t *testing.T) {
 			t.Errorf("%s: the serial went from %d to %d", kind, serial, now)
 		}
 		// the serial is looked at again under the lock, by force too.
-		if err := d.engine.RestoreState(t.Context(), to.StatePlace, restore); !model.IsKind(err, model.StateError) {
+		if err := d.engine.RestoreState(t.Context(), to.Place, restore); !model.IsKind(err, model.StateError) {
 			t.Errorf("%s: a state that moved since the preview: %v", kind, err)
 		}
 		to.free(t)
@@ -277,7 +277,7 @@ func TestRestoreOlderSnapshot(t *testing.T) {
 	}
 	restore, err := d.engine.PreviewRestore(p.load(t), file.Snapshot, false)
 	if err == nil {
-		err = d.engine.RestoreState(t.Context(), p.StatePlace, restore)
+		err = d.engine.RestoreState(t.Context(), p.Place, restore)
 	}
 	if row := p.load(t).Rows["s:local.File:a"]; err != nil || row == nil || row.Kind != model.KindResource || row.RowUID == "" {
 		t.Errorf("%+v, %v", row, err)
@@ -293,10 +293,10 @@ func TestBackupRefusals(t *testing.T) {
 	p := localPlace(t)
 	var kept []*state.Snapshot
 	keep := func(_ context.Context, s *state.Snapshot) error { kept = append(kept, s); return nil }
-	if err := d.engine.BackupState(t.Context(), p.StatePlace, keep); err != nil || len(kept) != 1 {
+	if err := d.engine.BackupState(t.Context(), p.Place, keep); err != nil || len(kept) != 1 {
 		t.Errorf("an empty state: %v", err)
 	}
-	gaining := p.StatePlace
+	gaining := p.Place
 	gaining.Locker = lockerFunc(func(ctx context.Context) (lease.Handle, error) {
 		p.write(t, state.Batch{PutRows: []*state.Row{{ID: "s:t:new"}}})
 		return p.Locker.Acquire(ctx)
@@ -308,7 +308,7 @@ func TestBackupRefusals(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := d.engine.BackupState(t.Context(), p.StatePlace, keep); !model.IsKind(err, model.LockError) {
+	if err := d.engine.BackupState(t.Context(), p.Place, keep); !model.IsKind(err, model.LockError) {
 		t.Errorf("while a run holds the lock: %v", err)
 	}
 	if err := h.Release(t.Context()); err != nil {
@@ -386,7 +386,7 @@ func TestStateUnderALostLock(t *testing.T) {
 	p := localPlace(t)
 	p.write(t, populated())
 	before := p.load(t)
-	lost := p.StatePlace
+	lost := p.Place
 	lost.Locker = lockerFunc(func(ctx context.Context) (lease.Handle, error) {
 		h, err := p.Locker.Acquire(ctx)
 		return lostHandle{h}, err

@@ -12,8 +12,8 @@ import (
 
 // BackupState keeps the state as it is under its lock. A state that gains a row while the
 // lock is waited for is refused; an empty one is kept like any other (RF-23).
-func (e *Engine) BackupState(ctx context.Context, at StatePlace, keep KeepSnapshot) error {
-	before, err := at.Store.Load(ctx, at.Partition)
+func (e *Engine) BackupState(ctx context.Context, at Place, keep KeepSnapshot) error {
+	before, err := at.Load(ctx)
 	if err != nil {
 		return err
 	}
@@ -33,7 +33,7 @@ type StateRestore struct {
 
 	// From is where the snapshot was taken, as far as that is known: its Partition, Label and
 	// Secrets. nil = the place that it is restored to.
-	From *StatePlace
+	From *Place
 
 	snapshot *state.Snapshot
 }
@@ -63,7 +63,7 @@ func missingIn(a, all map[string]*state.Row) (ids []string) {
 // RestoreState makes the state what the snapshot says, in one write under the lock, and
 // touches no resource. A state that is not the previewed one any more is refused, with
 // force too (RF-24). The serial moves on.
-func (e *Engine) RestoreState(ctx context.Context, at StatePlace, restore *StateRestore) error {
+func (e *Engine) RestoreState(ctx context.Context, at Place, restore *StateRestore) error {
 	return e.underLock(ctx, at, func(h *held, current *state.Snapshot) error {
 		if current.Serial != restore.Serial {
 			return model.Errorf(model.StateError, model.ClassTransient, "%s was written since the restore was shown (serial %d, then %d); nothing was restored, look again", at.Label, restore.Serial, current.Serial)
@@ -127,7 +127,7 @@ func CountState(s *state.Snapshot) StateCount {
 
 // PreviewMigration is what a migration would copy and replace. A destination with nodes is
 // refused, unless force says to replace them (RF-25).
-func PreviewMigration(source, destination *state.Snapshot, to StatePlace, force bool) (*StateMigration, error) {
+func PreviewMigration(source, destination *state.Snapshot, to Place, force bool) (*StateMigration, error) {
 	m := &StateMigration{Source: CountState(source), Destination: CountState(destination), from: source.Serial, to: destination.Serial}
 	if m.Destination.Nodes > 0 && !force {
 		e := model.Errorf(model.StateError, model.ClassUser, "%s already has %d nodes", to.Label, m.Destination.Nodes)
@@ -142,7 +142,7 @@ func PreviewMigration(source, destination *state.Snapshot, to StatePlace, force 
 // it is. A state that is not the previewed one any more is refused on either side, with force
 // too; a source that was written during the copy is an error, and what arrived is compared
 // with what was sent.
-func (e *Engine) MigrateState(ctx context.Context, from, to StatePlace, m *StateMigration) (copied StateCount, err error) {
+func (e *Engine) MigrateState(ctx context.Context, from, to Place, m *StateMigration) (copied StateCount, err error) {
 	if from.Label == to.Label {
 		return copied, model.Errorf(model.StateError, model.ClassUser, "%s cannot be migrated to itself", from.Label)
 	}
@@ -166,7 +166,7 @@ func (e *Engine) MigrateState(ctx context.Context, from, to StatePlace, m *State
 }
 
 // copyState runs under both locks; h is that of the destination.
-func (e *Engine) copyState(ctx context.Context, from, to StatePlace, h *held, m *StateMigration) (none StateCount, err error) {
+func (e *Engine) copyState(ctx context.Context, from, to Place, h *held, m *StateMigration) (none StateCount, err error) {
 	source, err := asShown(ctx, from, m.from)
 	if err != nil {
 		return none, err
@@ -189,8 +189,8 @@ func (e *Engine) copyState(ctx context.Context, from, to StatePlace, h *held, m 
 }
 
 // asShown is the state of a place, which must be the one that a migration was shown for.
-func asShown(ctx context.Context, at StatePlace, serial int64) (*state.Snapshot, error) {
-	s, err := at.Store.Load(ctx, at.Partition)
+func asShown(ctx context.Context, at Place, serial int64) (*state.Snapshot, error) {
+	s, err := at.Load(ctx)
 	if err == nil && s.Serial != serial {
 		err = model.Errorf(model.StateError, model.ClassTransient, "%s was written since the migration was shown (serial %d, then %d); nothing was copied, look again", at.Label, serial, s.Serial)
 	}
@@ -198,8 +198,8 @@ func asShown(ctx context.Context, at StatePlace, serial int64) (*state.Snapshot,
 }
 
 // verified looks at both sides again after the copy.
-func verified(ctx context.Context, from, to StatePlace, sent *state.Snapshot) error {
-	unverified := func(at StatePlace, err error) error {
+func verified(ctx context.Context, from, to Place, sent *state.Snapshot) error {
+	unverified := func(at Place, err error) error {
 		return model.Errorf(model.KindOf(err), model.ClassOf(err),
 			"the copy is written to %s but was not verified, since %s could not be read again: %w; go on using %s, and migrate again with --force", to.Label, at.Label, err, from.Label)
 	}
@@ -210,7 +210,7 @@ func verified(ctx context.Context, from, to StatePlace, sent *state.Snapshot) er
 	if serial != sent.Serial {
 		return model.Errorf(model.StateError, model.ClassTransient, "%s was written while it was copied; what %s holds now is not all of it, migrate again with --force", from.Label, to.Label)
 	}
-	arrived, err := to.Store.Load(ctx, to.Partition)
+	arrived, err := to.Load(ctx)
 	if err != nil {
 		return unverified(to, err)
 	}

@@ -15,11 +15,11 @@ import (
 // migrate shows a migration and does it.
 func (d *desk) migrate(t *testing.T, from, to place, force bool) (engine.StateCount, error) {
 	t.Helper()
-	shown, err := engine.PreviewMigration(from.load(t), to.load(t), to.StatePlace, force)
+	shown, err := engine.PreviewMigration(from.load(t), to.load(t), to.Place, force)
 	if err != nil {
 		return engine.StateCount{}, err
 	}
-	return d.engine.MigrateState(t.Context(), from.StatePlace, to.StatePlace, shown)
+	return d.engine.MigrateState(t.Context(), from.Place, to.Place, shown)
 }
 
 // T-202a to T-202d.
@@ -124,13 +124,13 @@ func TestMigrateStateIsAsShown(t *testing.T) {
 			from, to := newPlace(t, "from", memory.New()), newPlace(t, "to", memory.New())
 			from.write(t, populated())
 			to.write(t, state.Batch{PutRows: []*state.Row{{ID: "s:t:there", Kind: model.KindResource, RowUID: "u"}}})
-			shown, err := engine.PreviewMigration(from.load(t), to.load(t), to.StatePlace, true)
+			shown, err := engine.PreviewMigration(from.load(t), to.load(t), to.Place, true)
 			if err != nil || shown.Source != (engine.StateCount{Nodes: 4, Outputs: 1}) || shown.Destination != (engine.StateCount{Nodes: 1}) {
 				t.Fatalf("%+v, %v", shown, err)
 			}
 			c.writes(from, to)
 			want := to.load(t)
-			_, err = d.engine.MigrateState(t.Context(), from.StatePlace, to.StatePlace, shown)
+			_, err = d.engine.MigrateState(t.Context(), from.Place, to.Place, shown)
 			if c.names == "" {
 				if err != nil {
 					t.Fatal(err)

@@ -36,7 +36,7 @@ func (d *desk) compiledText(text string, inputs map[string]any) *ir.Compilation 
 func (d *desk) remembered(c *ir.Compilation) *plan.Plan {
 	d.Helper()
 	d.store = memory.New()
-	_, err := d.engine.Apply(d.Context(), engine.ApplyRequest{Compilation: c, Partition: partition, Store: d.store, Locker: d.locker,
+	_, err := d.engine.Apply(d.Context(), engine.ApplyRequest{Compilation: c, Place: engine.Place{Partition: partition, Store: d.store, Locker: d.locker},
 		Owner: owner, OnFailure: plan.OnFailureHalt})
 	if err != nil {
 		d.Fatal(err)

@@ -276,9 +276,9 @@ func (a *app) nothingLeft(c *applyCommand, p *planned) error {
 // execute runs the plan that was shown.
 func (a *app) execute(ctx context.Context, c *applyCommand, w *workspace, at *target, p *planned) error {
 	request := engine.ApplyRequest{
-		Compilation: p.evaluated.Compilation, Partition: at.Partition, Store: at.Store, Locker: at.Locker,
+		Compilation: p.evaluated.Compilation, Place: at.WithSecrets(p.session),
 		OnFailure: c.options.onFailure, Targets: c.options.targets, Replace: c.options.replace,
-		Secrets: p.session, Recorder: p.session.Recorder(), Report: c.deploys, Expect: c.run.expect,
+		Report: c.deploys, Expect: c.run.expect,
 	}
 	if request.Expect == "" && !c.allowDrift {
 		digest, err := p.digest()

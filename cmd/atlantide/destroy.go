@@ -83,7 +83,7 @@ func (a *app) destroy(ctx context.Context, c *destroyCommand) error {
 
 // destruction shows what would be deleted; nil where that is nothing.
 func (a *app) destruction(ctx context.Context, c *destroyCommand, w *workspace, at *target) (*planned, error) {
-	snapshot, err := at.load(ctx)
+	snapshot, err := at.Load(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +130,7 @@ func (a *app) runDestruction(ctx context.Context, c *destroyCommand, w *workspac
 	a.watch(w.engine, p.Plan)
 	started := time.Now()
 	result, err := w.engine.Destroy(ctx, engine.DestroyRequest{
-		Partition: at.Partition, Store: at.Store, Locker: at.Locker, Targets: c.targets, Envs: c.envs, Secrets: p.session, Expect: digest,
+		Place: at.WithSecrets(p.session), Targets: c.targets, Envs: c.envs, Expect: digest,
 	})
 	if err != nil {
 		err = c.run.moved(err)

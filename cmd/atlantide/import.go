@@ -106,7 +106,7 @@ func (a *app) importInto(ctx context.Context, c *importCommand, w *workspace, e 
 		return err
 	}
 	request := engine.ImportRequest{
-		Compilation: e.Compilation, Partition: at.Partition, Store: at.Store, Locker: at.Locker, Secrets: known, Recorder: known.Recorder(),
+		Compilation: e.Compilation, Place: at.WithSecrets(known),
 		Node: c.node, ExternalID: c.external, IDField: c.idField, DryRun: c.dryRun, Force: c.force, AllowDrift: c.allowDrift,
 	}
 	if c.node == "" {
@@ -147,7 +147,7 @@ type importableBody struct {
 
 // listImportable tells what could be imported.
 func (a *app) listImportable(ctx context.Context, c *importCommand, w *workspace, at *target, e *evaluated, request engine.ImportRequest) error {
-	snapshot, err := at.load(ctx)
+	snapshot, err := at.Load(ctx)
 	if err != nil {
 		return err
 	}

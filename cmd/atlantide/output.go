@@ -84,7 +84,7 @@ func (a *app) output(ctx context.Context, c *outputCommand, flags *pflag.FlagSet
 	if c.name == "" {
 		at.banner(told)
 	}
-	snapshot, err := at.load(ctx)
+	snapshot, err := at.Load(ctx)
 	if err != nil {
 		return err
 	}

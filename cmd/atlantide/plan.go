@@ -154,7 +154,7 @@ func (w *workspace) artifact(name string) (*evaluated, error) {
 // plan compares with what is recorded at a target. A plan that was refused says so; where
 // none could be made there is an error.
 func (w *workspace) plan(ctx context.Context, e *evaluated, o *planFlags, at *target) (*planned, error) {
-	snapshot, err := at.load(ctx)
+	snapshot, err := at.Load(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -81,7 +81,7 @@ func (a *app) refreshIn(ctx context.Context, c *refreshCommand, w *workspace) er
 		return err
 	}
 	at.banner(a.told(c.format.json))
-	snapshot, err := at.load(ctx)
+	snapshot, err := at.Load(ctx)
 	if err != nil {
 		return err
 	}
@@ -117,8 +117,8 @@ func (c *refreshCommand) read(ctx context.Context, w *workspace, at *target, sna
 		return nil, err
 	}
 	drift, err := w.engine.Refresh(ctx, engine.RefreshRequest{
-		Snapshot: snapshot, Source: w.tree, Secrets: known, Recorder: known.Recorder(),
-		Write: c.write, Prune: c.prune, Partition: at.Partition, Store: at.Store, Locker: at.Locker,
+		Snapshot: snapshot, Source: w.tree, Place: at.WithSecrets(known),
+		Write: c.write, Prune: c.prune,
 	})
 	if drift == nil && c.write && ctx.Err() != nil && !model.IsKind(err, model.InterruptedRunError) {
 		return nil, &model.Error{

@@ -59,7 +59,7 @@ func recordedState(t *testing.T) *state.Snapshot {
 		t.Fatal(err)
 	}
 	defer at.close()
-	snapshot, err := at.load(t.Context())
+	snapshot, err := at.Load(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -80,7 +80,7 @@ func (d *desk) load() *state.Snapshot { return loadState(d.t, d.target) }
 
 func loadState(t *testing.T, at *target) *state.Snapshot {
 	t.Helper()
-	s, err := at.load(t.Context())
+	s, err := at.Load(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,7 +124,7 @@ func (d *desk) recorded() state.Batch {
 	}
 	file.Outputs = map[string]any{"checksum": "0f", "ratio": 1.0}
 	password.Properties = map[string]any{"length": int64(20)}
-	sealed, err := known.Recorder().Seal(sealedText, password.RowUID, "result")
+	sealed, err := known.Seal(sealedText, password.RowUID, "result")
 	if err != nil {
 		d.t.Fatal(err)
 	}

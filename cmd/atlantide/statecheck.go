@@ -60,7 +60,7 @@ func (a *app) checkState(ctx context.Context, probe bool) error {
 // checkKey is whether the install key is there that the state was written with. Of a state
 // that needs none, or that cannot be read, nothing is said.
 func (d *stateDesk) checkKey(ctx context.Context) []state.Check {
-	snapshot, err := d.at.load(ctx)
+	snapshot, err := d.at.Load(ctx)
 	if err != nil || !keyed(snapshot) {
 		return nil
 	}

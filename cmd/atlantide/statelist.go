@@ -66,7 +66,7 @@ func (a *app) listState(ctx context.Context, place *stateFlags, asJSON bool) err
 		return err
 	}
 	defer d.at.close()
-	snapshot, err := d.at.load(ctx)
+	snapshot, err := d.at.Load(ctx)
 	if err != nil {
 		return err
 	}
@@ -141,7 +141,7 @@ func (a *app) showState(ctx context.Context, c *stateShowCommand, id string) err
 		return err
 	}
 	defer d.at.close()
-	snapshot, err := d.at.load(ctx)
+	snapshot, err := d.at.Load(ctx)
 	if err != nil {
 		return err
 	}

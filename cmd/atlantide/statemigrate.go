@@ -70,15 +70,15 @@ func (a *app) migrateState(ctx context.Context, c *stateMigrateCommand) error {
 	defer m.to.close()
 	m.from.banner(a.out)
 	fmt.Fprintln(a.out, a.out.in(faint, "   to: "+oneLine(m.to.Label)))
-	source, err := m.from.load(ctx)
+	source, err := m.from.Load(ctx)
 	if err != nil {
 		return err
 	}
-	destination, err := m.to.load(ctx)
+	destination, err := m.to.Load(ctx)
 	if err != nil {
 		return err
 	}
-	shown, err := engine.PreviewMigration(source, destination, m.to.StatePlace, c.force)
+	shown, err := engine.PreviewMigration(source, destination, m.to.Place, c.force)
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func (a *app) migrateState(ctx context.Context, c *stateMigrateCommand) error {
 	if err != nil {
 		return err
 	}
-	copied, err := e.MigrateState(ctx, m.from.StatePlace, m.to.StatePlace, shown)
+	copied, err := e.MigrateState(ctx, m.from.Place, m.to.Place, shown)
 	if err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ func (a *app) removeState(ctx context.Context, c *stateRmCommand, ids []string) 
 	if err != nil {
 		return err
 	}
-	current, err := d.at.load(ctx)
+	current, err := d.at.Load(ctx)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (a *app) removeState(ctx context.Context, c *stateRmCommand, ids []string) 
 	if c.backup {
 		keep = kept.keep
 	}
-	err = e.RemoveState(ctx, d.at.StatePlace, current, ids, c.force, keep)
+	err = e.RemoveState(ctx, d.at.Place, current, ids, c.force, keep)
 	if kept.snapshot != nil { // it was kept, whatever became of the rest
 		if told := a.out.verdict("kept", "the state in "+oneLine(kept.path)); told != nil && err == nil {
 			err = told

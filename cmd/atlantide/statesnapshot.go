@@ -63,7 +63,7 @@ func (a *app) backupState(ctx context.Context, c *stateBackupCommand, args []str
 		return err
 	}
 	kept := keeper{path: given, force: c.force}
-	if err := e.BackupState(ctx, d.at.StatePlace, kept.keep); err != nil {
+	if err := e.BackupState(ctx, d.at.Place, kept.keep); err != nil {
 		return err
 	}
 	return a.out.verdict("kept", fmt.Sprintf("%s of serial %d in %s", counted(kept.snapshot), kept.snapshot.Serial, oneLine(kept.path)))
@@ -196,7 +196,7 @@ func (a *app) restoreState(ctx context.Context, c *stateRestoreCommand, args []s
 	if err != nil {
 		return err
 	}
-	current, err := d.at.load(ctx)
+	current, err := d.at.Load(ctx)
 	if err != nil {
 		return err
 	}
@@ -213,7 +213,7 @@ func (a *app) restoreState(ctx context.Context, c *stateRestoreCommand, args []s
 	if err := a.confirm(ctx, &c.confirm, "Restore this snapshot?"); err != nil {
 		return err
 	}
-	if err := e.RestoreState(ctx, d.at.StatePlace, restore); err != nil {
+	if err := e.RestoreState(ctx, d.at.Place, restore); err != nil {
 		return err
 	}
 	return a.out.verdict("restored", counted(file.Snapshot)+" of "+oneLine(path)+"; no resource was touched")

@@ -28,7 +28,7 @@ import (
 
 // target is the state that a command works on: the one partition of a store, and its lock.
 type target struct {
-	engine.StatePlace
+	engine.Place
 
 	given    string // the local database that the command was told, "" = none
 	settings project.State
@@ -99,7 +99,7 @@ func (a *app) targetOf(ctx context.Context, p *project.Project, given string, se
 	if err != nil {
 		return nil, err
 	}
-	t := &target{given: given, settings: settings, StatePlace: engine.StatePlace{Partition: state.CommandLinePartition}}
+	t := &target{given: given, settings: settings, Place: engine.Place{Partition: state.CommandLinePartition}}
 	if err := a.openStore(ctx, p, t, warned); err != nil {
 		return nil, err
 	}
@@ -170,11 +170,6 @@ func adopting(p *project.Project, given string) func(context.Context, *state.Sna
 // banner names the target before anything else is told (cli.md 5).
 func (t *target) banner(s screen) {
 	fmt.Fprintln(s, s.in(faint, "state: "+oneLine(t.Label)))
-}
-
-// load is the state as it is.
-func (t *target) load(ctx context.Context) (*state.Snapshot, error) {
-	return t.Store.Load(ctx, t.Partition)
 }
 
 // configure gives an engine what a project says of its runs. parallelism beats the project's,

@@ -89,7 +89,7 @@ func TestChoicesReachTheEngine(t *testing.T) {
 	o.reconciler.survey(t.Context(), &scope{stack: s}, &notedHandle{}, "the dead")
 	l.remove(s)
 	l.gone(s)
-	if r := apply.Load(); r.OnFailure != plan.OnFailureHalt || r.Parallelism != 7 || r.Secrets == nil || !r.Secrets.Seals() || r.Recorder == nil {
+	if r := apply.Load(); r.OnFailure != plan.OnFailureHalt || r.Parallelism != 7 || r.Secrets == nil || !r.Secrets.Seals() {
 		t.Errorf("the apply got %+v", r)
 	}
 	if r := refresh.Load(); r.Parallelism != 7 {

@@ -118,8 +118,8 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 	working, done := r.working(ctx, n)
 	defer done()
 	result, err := r.Engine.Destroy(state.LimitLoad(working, limit), engine.DestroyRequest{
-		Partition: sc.partition(), Store: r.Store.UnderPlan(record.ID, record.Hash), Locker: n.lock, Owner: sc.owner(),
-		Expect: record.ChangesetDigest, Gate: n.gate(r), Secrets: sc.session, Parallelism: parallelism(&sc.stack.Spec),
+		Place: r.placeOf(n), Owner: sc.owner(),
+		Expect: record.ChangesetDigest, Gate: n.gate(r), Parallelism: parallelism(&sc.stack.Spec),
 	})
 	r.recordResult(ctx, n, result, err)
 	if err != nil {

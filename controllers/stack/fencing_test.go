@@ -111,7 +111,7 @@ func (p *process) compile(config string) *ir.Compilation {
 func (p *process) apply(config, onFailure string) (*engine.Result, error) {
 	p.Helper()
 	return p.engine.Apply(p.Context(), engine.ApplyRequest{
-		Compilation: p.compile(config), Partition: string(p.uid), Store: p.seen, Locker: p.leases.For(p.stack, p.uid),
+		Compilation: p.compile(config), Place: engine.Place{Partition: string(p.uid), Store: p.seen, Locker: p.leases.For(p.stack, p.uid)},
 		Owner: p.stack.Namespace + "/" + string(p.uid), OnFailure: onFailure,
 	})
 }

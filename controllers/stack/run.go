@@ -36,9 +36,9 @@ func (r *Reconciler) apply(ctx context.Context, sc *scope, pl *planned, record *
 	working, done := r.working(ctx, run)
 	defer done()
 	result, err := r.Engine.Apply(state.LimitLoad(working, limit), engine.ApplyRequest{
-		Compilation: pl.compilation, Partition: sc.partition(), Store: r.Store.UnderPlan(record.ID, record.Hash), Locker: run.lock,
+		Compilation: pl.compilation, Place: r.placeOf(run),
 		Owner: sc.owner(), OnFailure: onFailure(sc.stack), Expect: record.ChangesetDigest, Gate: run.gate(r),
-		Secrets: sc.session, Recorder: sc.session.Recorder(), Parallelism: parallelism(&sc.stack.Spec), Retain: sc.room.retain,
+		Parallelism: parallelism(&sc.stack.Spec), Retain: sc.room.retain,
 	})
 	r.recordResult(ctx, run, result, err)
 	if err != nil {
@@ -83,6 +83,12 @@ func (r *Reconciler) begin(sc *scope, pl *planned, record *state.PlanRecord, v v
 		},
 	}
 	return n
+}
+
+// placeOf is the state that a run works on. Its store accepts writes only while the run's
+// plan record is being applied (AP-25).
+func (r *Reconciler) placeOf(n *run) engine.Place {
+	return engine.Place{Partition: n.scope.partition(), Store: r.Store.UnderPlan(n.record.ID, n.record.Hash), Locker: n.lock, Secrets: n.scope.secrets()}
 }
 
 // announce shows the lock in status, with the plan that is about to run and what a run

@@ -57,8 +57,8 @@ func (s Secrets) scrub(text string) string {
 
 // Recorder makes what a run writes of secrets.
 type Recorder interface {
-	// Digest is the digest of a secret within a scope (SC-13).
-	Digest(text, scope string) (string, error)
+	// RecordDigest is the digest of a secret within a scope, to be stored (SC-13).
+	RecordDigest(text, scope string) (string, error)
 	// Seal is v as it may lie in a store, bound to where it lies: owner is the uid of a row
 	// and field its output, or owner is the key of a committed output and field is "".
 	Seal(v any, owner, field string) (any, error)
@@ -79,7 +79,7 @@ func (s Secrets) secretDigests(c *plan.Change, uid string, committed map[string]
 		if err != nil {
 			return nil, err
 		}
-		digest, err := s.Recorder.Digest(text, uid+":"+field)
+		digest, err := s.Recorder.RecordDigest(text, uid+":"+field)
 		if err != nil {
 			return nil, err
 		}
@@ -96,7 +96,7 @@ func (s Secrets) salt() func(text, scope string) (string, error) {
 	if s.Recorder == nil {
 		return nil
 	}
-	return s.Recorder.Digest
+	return s.Recorder.RecordDigest
 }
 
 // tells reports whether a secret of the run stands in v.

@@ -55,6 +55,8 @@ func (s *safe) Unseal(v any, owner, field string) (any, error) {
 	return plain, nil
 }
 
+func (s *safe) RecordDigest(text, scope string) (string, error) { return s.Digest(text, scope) }
+
 func (s *safe) Digest(text, scope string) (string, error) {
 	return fmt.Sprintf("%s of %x", scope, sha256.Sum256([]byte(text))), nil
 }

@@ -53,7 +53,7 @@ func TestGoldenDigests(t *testing.T) {
 		if got, err := tc.session.Digest(tc.text, tc.scope); err != nil || got != tc.want {
 			t.Errorf("%s: %s, %v; want %s", tc.why, got, err, tc.want)
 		}
-		if got, err := tc.session.Recorder().Digest(tc.text, tc.scope); err != nil || got != tc.want {
+		if got, err := tc.session.RecordDigest(tc.text, tc.scope); err != nil || got != tc.want {
 			t.Errorf("%s: recorded %s, %v; want %s", tc.why, got, err, tc.want)
 		}
 	}
@@ -76,7 +76,7 @@ func TestGoldenSeals(t *testing.T) {
 		if tc.sealed == goldenSealed04 {
 			continue // read, never written
 		}
-		if got, err := goldenSession(t).Recorder().Seal(tc.want, tc.owner, tc.field); err != nil || !cmp.Equal(got, any(marker)) {
+		if got, err := goldenSession(t).Seal(tc.want, tc.owner, tc.field); err != nil || !cmp.Equal(got, any(marker)) {
 			t.Errorf("%s: sealed as %v, %v; want %v", tc.why, got, err, marker)
 		}
 	}

@@ -23,9 +23,9 @@ func TestKeyRotation(t *testing.T) {
 	}
 	old, next := testKey(t), otherKey(t)
 	write := func(s *Session) (sealed any, digest string) {
-		sealed, err := s.Recorder().Seal(text, "uid", "f")
+		sealed, err := s.Seal(text, "uid", "f")
 		must(t, err)
-		digest, err = s.Recorder().Digest(text, scope)
+		digest, err = s.RecordDigest(text, scope)
 		must(t, err)
 		if read, err := s.Digest(text, scope); err != nil || read != digest {
 			t.Errorf("a plan makes the digest %s, %v; a run %s", read, err, digest)
@@ -73,11 +73,11 @@ func TestResealLaw(t *testing.T) {
 	to := NewSession(Options{Keys: NewKeyring("another key", otherKey(t)), Partition: "to"})
 	rapid.Check(t, func(t *rapid.T) {
 		secret, open := values().Draw(t, "secret"), values().Draw(t, "open")
-		sealed, err := from.Recorder().Seal(secret, "uid", "f")
+		sealed, err := from.Seal(secret, "uid", "f")
 		if err != nil {
 			t.Fatal(err)
 		}
-		moved, err := from.Reseal(map[string]any{"deep": []any{sealed}, "open": open}, "uid", "f", to.Recorder().Seal)
+		moved, err := from.Reseal(map[string]any{"deep": []any{sealed}, "open": open}, "uid", "f", to.Seal)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -97,7 +97,7 @@ func TestResealLaw(t *testing.T) {
 // What does not open is given to nobody, and what cannot be sealed is an error.
 func TestResealRefuses(t *testing.T) {
 	from := NewSession(Options{Keys: testRing(t), Partition: "from"})
-	sealed, err := from.Recorder().Seal("v", "uid", "f")
+	sealed, err := from.Seal("v", "uid", "f")
 	must(t, err)
 	never := func(any, string, string) (any, error) {
 		t.Error("something was sealed")

@@ -33,8 +33,8 @@ func TestSealLaw(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		v := values().Draw(t, "value")
 		owner, field := rapid.StringMatching(`[a-z:-]{1,12}`).Draw(t, "owner"), rapid.StringMatching(`[a-z_]{0,12}`).Draw(t, "field")
-		one, err := s.Recorder().Seal(v, owner, field)
-		two, err2 := s.Recorder().Seal(v, owner, field)
+		one, err := s.Seal(v, owner, field)
+		two, err2 := s.Seal(v, owner, field)
 		if err != nil || err2 != nil {
 			t.Fatal(err, err2)
 		}
@@ -61,7 +61,7 @@ func TestTamperedSealLaw(t *testing.T) {
 	s := sealing(t)
 	rapid.Check(t, func(t *rapid.T) {
 		v := values().Draw(t, "value")
-		sealed, err := s.Recorder().Seal(v, "uid-1", "password")
+		sealed, err := s.Seal(v, "uid-1", "password")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -140,7 +140,7 @@ func TestUnsealRefuses(t *testing.T) {
 }
 
 func TestKeyringOpensWithEveryKey(t *testing.T) {
-	old, err := sealing(t).Recorder().Seal("v", "u", "f")
+	old, err := sealing(t).Seal("v", "u", "f")
 	must(t, err)
 	both := NewSession(Options{Keys: NewKeyring("two keys", otherKey(t), testKey(t)), Partition: "part-1"})
 	for why, sealed := range map[string]any{"v3": old, "v2": map[string]any{model.KeySealed: goldenSealed04}} {
@@ -148,7 +148,7 @@ func TestKeyringOpensWithEveryKey(t *testing.T) {
 			t.Errorf("SC-22: %s: %v", why, err)
 		}
 	}
-	fresh, err := both.Recorder().Seal("v", "u", "f")
+	fresh, err := both.Seal("v", "u", "f")
 	must(t, err)
 	if text := fresh.(map[string]any)[model.KeySealed].(string); !strings.Contains(text, otherKey(t).ID()) {
 		t.Errorf("SC-23: sealed as %q, with a key that was replaced", text)
@@ -167,14 +167,14 @@ func TestSealRefuses(t *testing.T) {
 		{"a NUL would move the bounds of its place", "v", "uid\x00x", "NUL"},
 		{"too long", strings.Repeat("v", maxSealed), "uid", "longer than"},
 	} {
-		_, err := sealing(t).Recorder().Seal(tc.value, tc.owner, "f")
+		_, err := sealing(t).Seal(tc.value, tc.owner, "f")
 		wantUserError(t, err, tc.text)
 	}
-	if _, err := sealing(t).Recorder().Seal(make(chan int), "uid", "f"); err == nil {
+	if _, err := sealing(t).Seal(make(chan int), "uid", "f"); err == nil {
 		t.Error("what is no value is sealed")
 	}
 	s := NewSession(Options{Keys: testRing(t), Rand: failing{}})
-	_, err := s.Recorder().Seal("v", "uid", "f")
+	_, err := s.Seal("v", "uid", "f")
 	wantUserError(t, err, "randomness")
 }
 

@@ -24,7 +24,7 @@ type Options struct {
 }
 
 // Session is what one run sees of secrets: each is asked for once, and does not change
-// under the run. It only reads; a Recorder is for what a run writes. A Session is safe for
+// under the run. Only Seal and RecordDigest may create a key. A Session is safe for
 // concurrent use and is dropped at the end of its run.
 type Session struct {
 	options Options
@@ -181,7 +181,7 @@ func (s *Session) opener(owner, field string, imported bool) opener {
 	}}
 }
 
-// keys remembers the keys, but not that there are none: a Recorder may make one.
+// keys remembers the keys, but not that there are none: a later write may make one.
 func (s *Session) keys(source func(Keys) (*Keyring, error)) (*Keyring, error) {
 	s.loading.Lock()
 	defer s.loading.Unlock()
@@ -198,22 +198,16 @@ func (s *Session) keys(source func(Keys) (*Keyring, error)) (*Keyring, error) {
 // Format says no more than what it is, whatever the verb.
 func (s *Session) Format(f fmt.State, _ rune) { conceal(f, "secrets of a run") }
 
-// Recorder makes what a run writes of secrets. It is for a run that holds its lock, since
-// the first thing that it makes may make the install key (SC-7).
-type Recorder struct{ session *Session }
-
-// Recorder is the writing half of the session.
-func (s *Session) Recorder() *Recorder { return &Recorder{s} }
-
-// Digest is the digest of a secret within a scope.
-func (r *Recorder) Digest(text, scope string) (string, error) {
-	return r.session.digest(text, scope, Keys.Make)
+// RecordDigest is Digest for a digest that will be stored: it creates the install key if
+// there is none yet, so only a run that holds its lock may call it (SC-7).
+func (s *Session) RecordDigest(text, scope string) (string, error) {
+	return s.digest(text, scope, Keys.Make)
 }
 
 // Seal is v as it may lie in a store: encrypted whole, whatever it is, and bound to where
 // it lies. owner and field are those of Session.Unseal. Without key material it is v.
-func (r *Recorder) Seal(v any, owner, field string) (any, error) {
-	s := r.session
+// Like RecordDigest it may create the install key.
+func (s *Session) Seal(v any, owner, field string) (any, error) {
 	if s.options.Keys == nil {
 		return v, nil
 	}

@@ -111,7 +111,7 @@ func (h hanging) Load() (*Keyring, error) {
 func (h hanging) Make() (*Keyring, error) { return h.Load() }
 
 // SC-7: whoever reads or plans never makes a key; who writes under the lock does.
-func TestOnlyARecorderMakesTheKey(t *testing.T) {
+func TestOnlyRecordingMakesTheKey(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "atlantide.key")
 	s := NewSession(Options{Keys: KeyFile{Path: path}, Partition: "p"})
 	for what, read := range map[string]func() error{
@@ -134,7 +134,7 @@ func TestOnlyARecorderMakesTheKey(t *testing.T) {
 	if got, err := s.Unseal([]any{"plain"}, "u", "f"); err != nil || fmt.Sprint(got) != "[plain]" {
 		t.Errorf("a plain value needs a key: %v, %v", got, err)
 	}
-	made, err := s.Recorder().Digest("v", "n:f")
+	made, err := s.RecordDigest("v", "n:f")
 	must(t, err)
 	if same, err := s.Matches(made, "v", "n:f"); err != nil || !same {
 		t.Errorf("the session does not see the key that its recorder made: %t, %v", same, err)
@@ -148,7 +148,7 @@ func TestOnlyARecorderMakesTheKey(t *testing.T) {
 // SC-9: without key material nothing is sealed, and what is sealed is an error.
 func TestWithoutKeyMaterial(t *testing.T) {
 	s := NewSession(Options{})
-	if got, err := s.Recorder().Seal("v", "u", "f"); err != nil || got != "v" {
+	if got, err := s.Seal("v", "u", "f"); err != nil || got != "v" {
 		t.Errorf("sealed as %v, %v", got, err)
 	}
 	_, err := s.Unseal(map[string]any{model.KeySealed: goldenSealed}, "u", "f")

@@ -77,8 +77,7 @@ func (s *site) apply(ctx context.Context, c *ir.Compilation) (applied, error) {
 	}
 	began := time.Now()
 	result, err := s.engine.Apply(ctx, engine.ApplyRequest{
-		Compilation: c, Partition: s.partition, Store: s.store, Owner: owner, OnFailure: plan.OnFailureHalt,
-		Locker: &lease.Stored{Records: s.store, Partition: s.partition, Times: times},
+		Compilation: c, Place: engine.Place{Partition: s.partition, Store: s.store, Locker: &lease.Stored{Records: s.store, Partition: s.partition, Times: times}}, Owner: owner, OnFailure: plan.OnFailureHalt,
 	})
 	took := time.Since(began)
 	if err != nil {

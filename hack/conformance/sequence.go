@@ -167,8 +167,8 @@ func (w *world) doApply(ctx context.Context, s step) (outcome, error) {
 		return got, err
 	}
 	res, err := w.engine.Apply(ctx, engine.ApplyRequest{
-		Compilation: compilation, Partition: w.partition, Store: w.store, Locker: w.locker, OnFailure: s.onFailure(),
-		Targets: s.Targets, Replace: s.Replace, Secrets: session, Recorder: session.Recorder(), Report: s.Op == opDeploy, Expect: expect,
+		Compilation: compilation, Place: w.place(session), OnFailure: s.onFailure(),
+		Targets: s.Targets, Replace: s.Replace, Report: s.Op == opDeploy, Expect: expect,
 	})
 	if res != nil {
 		got.report = res.Report
@@ -176,8 +176,12 @@ func (w *world) doApply(ctx context.Context, s step) (outcome, error) {
 	return got, err
 }
 
+func (w *world) place(session engine.Secrets) engine.Place {
+	return engine.Place{Partition: w.partition, Store: w.store, Locker: w.locker, Secrets: session}
+}
+
 func (w *world) doDestroy(ctx context.Context, s step) (outcome, error) {
-	res, err := w.engine.Destroy(ctx, engine.DestroyRequest{Partition: w.partition, Store: w.store, Locker: w.locker, Targets: s.Targets})
+	res, err := w.engine.Destroy(ctx, engine.DestroyRequest{Place: w.place(nil), Targets: s.Targets})
 	var got outcome
 	if res != nil {
 		got.report = res.Report
@@ -195,8 +199,8 @@ func (w *world) doRefresh(ctx context.Context, s step) (outcome, error) {
 		return outcome{}, err
 	}
 	drift, err := w.engine.Refresh(ctx, engine.RefreshRequest{
-		Snapshot: snapshot, Source: w.tree, Secrets: session, Recorder: session.Recorder(),
-		Write: string(s.Write) == "true", Prune: s.Prune, Partition: w.partition, Store: w.store, Locker: w.locker,
+		Snapshot: snapshot, Source: w.tree, Place: w.place(session),
+		Write: string(s.Write) == "true", Prune: s.Prune,
 	})
 	return outcome{drift: drift}, err
 }
@@ -211,7 +215,7 @@ func (w *world) doImport(ctx context.Context, s step) (outcome, error) {
 		return outcome{}, err
 	}
 	report, err := w.engine.Import(ctx, engine.ImportRequest{
-		Compilation: compilation, Partition: w.partition, Store: w.store, Locker: w.locker, Secrets: session, Recorder: session.Recorder(),
+		Compilation: compilation, Place: w.place(session),
 		Node: s.Node, ExternalID: s.ExternalID, DryRun: s.DryRun, Force: s.Force, AllowDrift: s.AllowDrift,
 	})
 	return outcome{imported: report}, err

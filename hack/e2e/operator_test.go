@@ -88,7 +88,7 @@ func (o order) run(ctx context.Context, store *postgres.Store, s *steps) error {
 	stepped := steppedStore{Store: store, steps: s, omit: o.Omit}
 	lock := takeover{store, o.Partition}
 	if o.Config == "" {
-		_, err := e.Destroy(ctx, engine.DestroyRequest{Partition: o.Partition, Store: stepped, Locker: lock, Owner: o.owner(), Secrets: session})
+		_, err := e.Destroy(ctx, engine.DestroyRequest{Place: engine.Place{Partition: o.Partition, Store: stepped, Locker: lock, Secrets: session}, Owner: o.owner()})
 		return o.met(err)
 	}
 	compilation, err := e.Compile(ctx, engine.Source{Filename: "infra.py", Text: o.Config}, engine.CompileOptions{})
@@ -96,8 +96,8 @@ func (o order) run(ctx context.Context, store *postgres.Store, s *steps) error {
 		return err
 	}
 	_, err = e.Apply(ctx, engine.ApplyRequest{
-		Compilation: compilation, Partition: o.Partition, Store: stepped, Locker: lock,
-		Owner: o.owner(), OnFailure: o.onFailure(), Secrets: session, Recorder: session.Recorder(),
+		Compilation: compilation, Place: engine.Place{Partition: o.Partition, Store: stepped, Locker: lock, Secrets: session},
+		Owner: o.owner(), OnFailure: o.onFailure(),
 	})
 	return o.met(err)
 }

@@ -126,9 +126,8 @@ func (o *outage) compiled() *ir.Compilation {
 func (o *outage) apply() (*engine.Result, error) {
 	o.Helper()
 	return o.engine.Apply(o.Context(), engine.ApplyRequest{
-		Compilation: o.compiled(), Partition: o.partition, Store: o.store, OnFailure: plan.OnFailureRollback,
-		Locker: &lease.Stored{Records: o.store, Partition: o.partition, Times: lease.Times{TTL: time.Minute, Renew: 500 * time.Millisecond, Grace: 10 * time.Second}},
-		Owner:  namespace + "/" + o.partition,
+		Compilation: o.compiled(), Place: engine.Place{Partition: o.partition, Store: o.store, Locker: &lease.Stored{Records: o.store, Partition: o.partition, Times: lease.Times{TTL: time.Minute, Renew: 500 * time.Millisecond, Grace: 10 * time.Second}}}, OnFailure: plan.OnFailureRollback,
+		Owner: namespace + "/" + o.partition,
 	})
 }
 

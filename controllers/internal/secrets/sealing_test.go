@@ -103,9 +103,9 @@ func TestSealingKeyRotation(t *testing.T) {
 	w.Expect(two.Check(t.Context())).To(gomega.Succeed())
 	stack := w.stack()
 	session := w.open(one, stack)
-	old, err := session.Recorder().Seal("sentinel", "row", "field")
+	old, err := session.Seal("sentinel", "row", "field")
 	w.Expect(err).NotTo(gomega.HaveOccurred())
-	digest, err := session.Recorder().Digest("sentinel", "row:field")
+	digest, err := session.RecordDigest("sentinel", "row:field")
 	w.Expect(err).NotTo(gomega.HaveOccurred())
 
 	w.put(w.operator, DefaultSealingKey, map[string][]byte{"key": rawKey("b"), "key-before": rawKey("a")})
@@ -121,7 +121,7 @@ func TestSealingKeyRotation(t *testing.T) {
 		if same, err := session.Matches(digest, "sentinel", "row:field"); err != nil || !same {
 			t.Errorf("the digest of before matches: %v, %v", same, err)
 		}
-		now, err := session.Recorder().Seal("sentinel", "row", "field")
+		now, err := session.Seal("sentinel", "row", "field")
 		if text := now.(map[string]any)["$sealed"].(string); err != nil || !strings.HasPrefix(text, "v3:"+keyID(t, "b")+":") {
 			t.Errorf("it seals as %s, %v", text, err)
 		}
