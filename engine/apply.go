@@ -46,7 +46,7 @@ func (e *Engine) Destroy(ctx context.Context, req DestroyRequest) (*Result, erro
 		at: req.Place, owner: req.Owner, expect: req.Expect, gate: req.Gate,
 		secrets: secrets, reports: true, parallelism: req.Parallelism,
 		plan: func(ctx context.Context, snapshot *state.Snapshot) (*plan.Plan, error) {
-			return e.PlanDestroyChosen(ctx, snapshot, req.Targets, req.Envs, req.Secrets)
+			return e.PlanDestroy(ctx, PlanDestroyRequest{Snapshot: snapshot, Targets: req.Targets, Envs: req.Envs, Secrets: req.Secrets})
 		},
 		covers: func(string) bool { return false },
 	})

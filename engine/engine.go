@@ -82,6 +82,15 @@ type PlanRequest struct {
 	Policies *policy.Set
 }
 
+// PlanDestroyRequest is what a destroy is planned from.
+type PlanDestroyRequest struct {
+	Snapshot *state.Snapshot
+	// Targets (patterns) and Envs (names) select recorded nodes, together with everything that
+	// was recorded to depend on them (GR-26). Without either, every node is selected.
+	Targets, Envs []string
+	Secrets       Secrets // nil = none
+}
+
 // ApplyRequest runs what is planned under the lock (engine.md 4.1).
 type ApplyRequest struct {
 	Place

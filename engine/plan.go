@@ -9,7 +9,6 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
-	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
 // Plan compares a compilation with a snapshot and lets every provider look at what is
@@ -42,21 +41,12 @@ func (e *Engine) Plan(ctx context.Context, req PlanRequest) (*plan.Plan, error) 
 	return p, req.Compilation.Located(err)
 }
 
-// PlanDestroy plans the deletion of everything that a snapshot records (RF-17); it is
-// the plan that Destroy makes under its lock. secrets are those of DestroyRequest.
-func (e *Engine) PlanDestroy(ctx context.Context, snapshot *state.Snapshot, secrets Secrets) (*plan.Plan, error) {
-	return plan.Destroy(snapshot, e.Registry.Schemas(), secretsForPlan(ctx, secrets))
-}
-
-// PlanDestroyTargets is PlanDestroy of what the patterns match and of all that was recorded
-// to depend on it (GR-26).
-func (e *Engine) PlanDestroyTargets(ctx context.Context, snapshot *state.Snapshot, targets []string, secrets Secrets) (*plan.Plan, error) {
-	return e.PlanDestroyChosen(ctx, snapshot, targets, nil, secrets)
-}
-
-// PlanDestroyChosen is PlanDestroyTargets also of what is recorded of environments.
-func (e *Engine) PlanDestroyChosen(ctx context.Context, snapshot *state.Snapshot, targets, envs []string, secrets Secrets) (*plan.Plan, error) {
-	return plan.DestroyChosen(snapshot, e.Registry.Schemas(), targets, envs, secretsForPlan(ctx, secrets))
+// PlanDestroy plans the deletion of recorded nodes, from state alone (RF-17). As with Plan,
+// a plan that would destroy what is protected is returned beside its error.
+func (e *Engine) PlanDestroy(ctx context.Context, req PlanDestroyRequest) (*plan.Plan, error) {
+	return plan.Destroy(plan.DestroyInput{
+		Snapshot: req.Snapshot, Schemas: e.Registry.Schemas(), Targets: req.Targets, Envs: req.Envs, Secrets: secretsForPlan(ctx, req.Secrets),
+	})
 }
 
 // validate hands each provider all of its declared nodes at once, in id order.

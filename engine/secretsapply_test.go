@@ -126,11 +126,11 @@ func TestDestroyFindsWhatIsSealed(t *testing.T) {
 	row := at.load(t).Rows[id]
 	row.Status, row.Outputs = state.StatusCreating, map[string]any{} // a run died in its create
 	at.write(t, state.Batch{PutRows: []*state.Row{row}})
-	blind, err := i.engine.PlanDestroy(t.Context(), at.load(t), nil)
+	blind, err := i.engine.PlanDestroy(t.Context(), engine.PlanDestroyRequest{Snapshot: at.load(t)})
 	if err != nil || blind.Leaks[id] == "" {
 		t.Errorf("without the key the plan says %v, %v", blind.Leaks, err)
 	}
-	shown, err := i.engine.PlanDestroy(t.Context(), at.load(t), session())
+	shown, err := i.engine.PlanDestroy(t.Context(), engine.PlanDestroyRequest{Snapshot: at.load(t), Secrets: session()})
 	if err != nil || len(shown.Warnings) > 0 {
 		t.Errorf("with the key the plan warns: %v, %v", shown.Warnings, err)
 	}

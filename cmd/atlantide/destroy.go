@@ -95,7 +95,7 @@ func (a *app) destruction(ctx context.Context, c *destroyCommand, w *workspace, 
 	if err != nil {
 		return nil, err
 	}
-	found, refused := w.engine.PlanDestroyChosen(ctx, snapshot, c.targets, c.envs, known)
+	found, refused := w.engine.PlanDestroy(ctx, engine.PlanDestroyRequest{Snapshot: snapshot, Targets: c.targets, Envs: c.envs, Secrets: known})
 	if found == nil {
 		return nil, refused
 	}

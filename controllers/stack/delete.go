@@ -81,7 +81,7 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 	if err := sc.room.set(ctx, sc, forPlan, recordSize(len(snapshot.Rows))); err != nil {
 		return refused(err, stageDestroy)
 	}
-	plan, err := r.Engine.PlanDestroy(ctx, snapshot, sc.session)
+	plan, err := r.Engine.PlanDestroy(ctx, engine.PlanDestroyRequest{Snapshot: snapshot, Secrets: sc.session})
 	if err != nil {
 		return refused(err, stageDestroy)
 	}

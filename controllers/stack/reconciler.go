@@ -85,7 +85,7 @@ type Engine interface {
 	Compile(ctx context.Context, source engine.Source, options engine.CompileOptions) (*ir.Compilation, error)
 	Plan(ctx context.Context, request engine.PlanRequest) (*plan.Plan, error)
 	Apply(ctx context.Context, request engine.ApplyRequest) (*engine.Result, error)
-	PlanDestroy(ctx context.Context, snapshot *state.Snapshot, secrets engine.Secrets) (*plan.Plan, error)
+	PlanDestroy(ctx context.Context, request engine.PlanDestroyRequest) (*plan.Plan, error)
 	Destroy(ctx context.Context, request engine.DestroyRequest) (*engine.Result, error)
 	Refresh(ctx context.Context, request engine.RefreshRequest) (*apply.Drift, error)
 	// Unchanged reports whether a mark that Remember left says that all is applied.

@@ -128,7 +128,7 @@ func TestDeleteOfWhatDoesNotOpen(t *testing.T) {
 				p = b.plan(compiled(t, c.to))
 			} else {
 				var err error
-				if p, err = plan.Destroy(b.snapshot(), schemas(t), plan.Secrets{}); err != nil {
+				if p, err = plan.Destroy(plan.DestroyInput{Snapshot: b.snapshot(), Schemas: schemas(t)}); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -69,7 +69,7 @@ func TestWhatIsRecordedInPlainIsTold(t *testing.T) {
 	b.world.before = func(_ context.Context, _ string, r *model.Request) error {
 		return fmt.Errorf("refused: %v: %w", r.Prior.Outputs, errBroken)
 	}
-	p, err := plan.Destroy(b.snapshot(), schemas(t), plan.Secrets{})
+	p, err := plan.Destroy(plan.DestroyInput{Snapshot: b.snapshot(), Schemas: schemas(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

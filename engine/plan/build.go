@@ -153,29 +153,28 @@ func (p *Plan) guarded() (warnings []string, err error) {
 	return warnings, err
 }
 
-// Destroy plans the deletion of everything that is recorded, from state alone (RF-17).
-// Only the guards of the rows hold it back. The secrets tell what is warned of from what a
-// run finds with them; without any there is more to warn of.
-func Destroy(snapshot *state.Snapshot, schemas *model.Schemas, secrets Secrets) (*Plan, error) {
-	return DestroyTargets(snapshot, schemas, nil, secrets)
+// DestroyInput is what a destroy is planned from.
+type DestroyInput struct {
+	Snapshot *state.Snapshot
+	Schemas  *model.Schemas
+	// Targets (patterns) and Envs (names) select recorded nodes, together with everything that
+	// was recorded to depend on them (GR-26). Without either, every node is selected.
+	Targets, Envs []string
+	// Secrets tell which unconfirmed resources a run can still find; without them the plan
+	// warns of more.
+	Secrets Secrets
 }
 
-// DestroyTargets plans the deletion of what the patterns match and of everything that was
-// recorded to depend on it (GR-26); no pattern = of everything. A refused plan is
-// returned beside its error, as by New.
-func DestroyTargets(snapshot *state.Snapshot, schemas *model.Schemas, targets []string, secrets Secrets) (*Plan, error) {
-	return DestroyChosen(snapshot, schemas, targets, nil, secrets)
-}
-
-// DestroyChosen is DestroyTargets of what the patterns match and of what is recorded of the
-// environments.
-func DestroyChosen(snapshot *state.Snapshot, schemas *model.Schemas, targets, envs []string, secrets Secrets) (*Plan, error) {
-	chosen, err := destroySelection(targets, envs, snapshot)
+// Destroy plans the deletion of recorded nodes, from state alone (RF-17). Only the guards
+// of the rows hold it back; a refused plan is returned beside its error, as by New.
+func Destroy(in DestroyInput) (*Plan, error) {
+	snapshot, schemas := in.Snapshot, in.Schemas
+	chosen, err := destroySelection(in.Targets, in.Envs, snapshot)
 	if err != nil {
 		return nil, err
 	}
-	targets = slices.Clone(targets)
-	for _, env := range envs {
+	targets := slices.Clone(in.Targets)
+	for _, env := range in.Envs {
 		targets = append(targets, "--env "+env) // no id and no pattern of one
 	}
 	p := &Plan{Snapshot: snapshot, OnFailure: OnFailureHalt, Targets: targets, schemas: schemas, secrecy: NewSecrecy(schemas, nil, snapshot)}
@@ -185,7 +184,7 @@ func DestroyChosen(snapshot *state.Snapshot, schemas *model.Schemas, targets, en
 	chosen.restrict(p.Changes)
 	p.selected = chosen.count(p.Changes)
 	p.Outputs = outputChanges(p, chosen)
-	p.findLeaks(secrets)
+	p.findLeaks(in.Secrets)
 	p.Warnings = p.leakWarnings()
 	_, err = p.guarded()
 	return p, err

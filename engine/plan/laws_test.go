@@ -200,7 +200,7 @@ func TestOneSidedDiffs(t *testing.T) {
 			}
 		}
 		snapshot := applied(t, c)
-		destroy, err := plan.Destroy(snapshot, testSchemas(t), plan.Secrets{})
+		destroy, err := plan.Destroy(plan.DestroyInput{Snapshot: snapshot, Schemas: testSchemas(t)})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -124,7 +124,7 @@ func TestTargetsThatMatchNothing(t *testing.T) {
 		_, err := c.plan(t, snapshot, with)
 		checkRefusal(t, err, model.TargetError, "x:*")
 	}
-	_, err := plan.DestroyTargets(snapshot, testSchemas(t), []string{"x:*"}, plan.Secrets{})
+	_, err := plan.Destroy(plan.DestroyInput{Snapshot: snapshot, Schemas: testSchemas(t), Targets: []string{"x:*"}})
 	checkRefusal(t, err, model.TargetError, "x:*")
 }
 
@@ -274,14 +274,14 @@ func TestRetiredOutputs(t *testing.T) {
 		wants []string
 	}{
 		{"a whole destroy takes them all", func(t *testing.T, s *state.Snapshot) (*plan.Plan, error) {
-			return plan.Destroy(s, testSchemas(t), plan.Secrets{})
+			return plan.Destroy(plan.DestroyInput{Snapshot: s, Schemas: testSchemas(t)})
 		},
 			[]string{made, "n:literal", "other:kept"}},
 		{"X-15: a targeted one those that were made from what goes", func(t *testing.T, s *state.Snapshot) (*plan.Plan, error) {
-			return plan.DestroyTargets(s, testSchemas(t), []string{otherID}, plan.Secrets{})
+			return plan.Destroy(plan.DestroyInput{Snapshot: s, Schemas: testSchemas(t), Targets: []string{otherID}})
 		}, []string{made}},
 		{"and those of a stack that is left without a row", func(t *testing.T, s *state.Snapshot) (*plan.Plan, error) {
-			return plan.DestroyTargets(s, testSchemas(t), []string{"other:*"}, plan.Secrets{})
+			return plan.Destroy(plan.DestroyInput{Snapshot: s, Schemas: testSchemas(t), Targets: []string{"other:*"}})
 		}, []string{"other:kept"}},
 		{"a narrowed run those of its own stacks that are not declared any more", func(t *testing.T, s *state.Snapshot) (*plan.Plan, error) {
 			return network().plan(t, s, targeting("n:*"))
@@ -333,7 +333,7 @@ func TestDestroyTargets(t *testing.T) {
 			if tc.rows != nil {
 				tc.rows(snapshot)
 			}
-			p, err := plan.DestroyTargets(snapshot, testSchemas(t), []string{tc.target}, plan.Secrets{})
+			p, err := plan.Destroy(plan.DestroyInput{Snapshot: snapshot, Schemas: testSchemas(t), Targets: []string{tc.target}})
 			if err != nil {
 				t.Fatal(err)
 			}

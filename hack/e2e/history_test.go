@@ -181,7 +181,7 @@ func (x *tale) look(c applytest.Config) *plan.Plan {
 	}
 	var p *plan.Plan
 	if text := c.Text(); text == "" {
-		p, err = e.PlanDestroy(x.Context(), x.loaded(), session)
+		p, err = e.PlanDestroy(x.Context(), engine.PlanDestroyRequest{Snapshot: x.loaded(), Secrets: session})
 	} else {
 		compilation, bad := e.Compile(x.Context(), engine.Source{Filename: "infra.py", Text: text}, engine.CompileOptions{})
 		if bad != nil {
