@@ -318,19 +318,27 @@ linters:
             - {pkg: sigs.k8s.io, desc: "the engine knows no Kubernetes"}
         aws:
           list-mode: lax
-          files: ["$all", "!**/engine/secrets/ssm/**", "!**/providers/aws/**"]
+          files: ["$all", "!**/providers/aws/**"]
           deny:
-            - {pkg: github.com/aws, desc: "go through providers/aws or engine/secrets/ssm"}
+            - {pkg: github.com/aws, desc: "go through providers/aws"}
         providers:
           list-mode: lax
-          files: ["**/providers/**"]
-          deny:
+          files: ["**/providers/**", "!**/providers/aws/ssm/**"]
+          deny: &beyond-providers
             - {pkg: github.com/atlantide-org/atlantide-operator, desc: "against the arrows, see docs/design/architecture.md"}
             - {pkg: k8s.io, desc: "a provider knows no Kubernetes"}
             - {pkg: sigs.k8s.io, desc: "a provider knows no Kubernetes"}
           allow:
             - github.com/atlantide-org/atlantide-operator/providers
             - github.com/atlantide-org/atlantide-operator/engine/model
+        secret-providers:
+          list-mode: lax
+          files: ["**/providers/aws/ssm/**"]
+          deny: *beyond-providers
+          allow:
+            - github.com/atlantide-org/atlantide-operator/engine/model
+            - github.com/atlantide-org/atlantide-operator/engine/secrets  # the contract that it implements
+            - github.com/atlantide-org/atlantide-operator/providers/aws/ssm
         api:
           list-mode: lax
           files: ["**/api/**"]

@@ -15,8 +15,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
-	"github.com/atlantide-org/atlantide-operator/engine/secrets/ssm"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
+	"github.com/atlantide-org/atlantide-operator/providers/aws/ssm"
 )
 
 // maxSecretBytes bounds what is read for a value; the store has a limit of its own.
