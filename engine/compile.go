@@ -6,8 +6,6 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/components"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
-	"github.com/atlantide-org/atlantide-operator/engine/lang"
-	"github.com/atlantide-org/atlantide-operator/engine/policy"
 )
 
 // Compile evaluates a config. It is pure: the result depends on its arguments and the
@@ -19,26 +17,6 @@ func (e *Engine) Compile(ctx context.Context, source Source, options CompileOpti
 	}
 	c.LeftOut = e.leftOut(source, options, c)
 	return c, nil
-}
-
-func (e *Engine) evaluate(ctx context.Context, source Source, options CompileOptions) (*ir.Compilation, error) {
-	result, err := lang.Compile(ctx, lang.Source{Filename: source.Filename, Text: source.Text}, lang.Options{
-		Schemas: e.Registry.Schemas(),
-		Inputs:  options.Inputs,
-		Envs:    options.Envs,
-		Fuel:    options.Fuel,
-		Source:  options.Source,
-
-		MaxNodes:      options.MaxNodes,
-		MaxTotalBytes: options.Memory,
-	})
-	if err != nil {
-		return nil, err
-	}
-	for _, d := range policy.Lint(result.Policies, e.Registry.Schemas()) {
-		result.Warn(source.Filename, d)
-	}
-	return result.Compilation, nil
 }
 
 // CheckComponents holds the vendored components of a project to its lock file, both
