@@ -17,9 +17,18 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
+// planCommand shows what would be done.
+type planCommand struct {
+	config   configFlags
+	place    stateFlags
+	options  planFlags
+	view     planView
+	format   formatFlags
+	detailed bool
+}
+
 func (a *app) newPlan() *cobra.Command {
-	config, place, options, view, format := &configFlags{}, &stateFlags{}, &planFlags{}, &planView{}, &formatFlags{}
-	detailed := false
+	c := &planCommand{}
 	cmd := &cobra.Command{
 		Use:   "plan [OPTIONS] [CONFIG|FILE" + artifactSuffix + "]",
 		Short: "Show what would be done; takes no lock, writes nothing",
@@ -28,44 +37,56 @@ func (a *app) newPlan() *cobra.Command {
 		Args: arguments(0, "CONFIG"),
 
 		DisableFlagsInUseLine: true,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := options.check(); err != nil {
-				return err
-			}
-			if err := view.check(format.json); err != nil {
-				return err
-			}
-			w, e, err := a.subject(cmd, config, args)
-			if err != nil {
-				return err
-			}
-			defer w.Close()
-			at, err := a.target(cmd.Context(), w.Project, place, a.told(format.json))
-			if err != nil {
-				return err
-			}
-			defer at.close()
-			at.banner(a.told(format.json))
-			p, err := w.plan(cmd.Context(), e, options, at)
-			if p == nil {
-				return err
-			}
-			if err := a.printPlan(p, view, format.json); err != nil {
-				return err
-			}
-			if err := p.Unsupported(); err != nil {
-				a.told(format.json).message("warning:", note, "an apply of this plan is refused: "+err.Error())
-			}
-			return p.exit(detailed)
-		},
+		RunE:                  func(cmd *cobra.Command, args []string) error { return a.showPlan(cmd, c, args) },
 	}
-	config.register(cmd)
-	place.register(cmd)
-	options.register(cmd)
-	view.register(cmd)
-	format.registerJSON(cmd)
-	cmd.Flags().BoolVar(&detailed, "detailed-exitcode", false, "exit with 2 when there is something to do, outputs to record or to retire included")
+	c.config.register(cmd)
+	c.place.register(cmd)
+	c.options.register(cmd)
+	c.view.register(cmd)
+	c.format.registerJSON(cmd)
+	cmd.Flags().BoolVar(&c.detailed, "detailed-exitcode", false, "exit with 2 when there is something to do, outputs to record or to retire included")
 	return cmd
+}
+
+func (a *app) showPlan(cmd *cobra.Command, c *planCommand, args []string) error {
+	if err := c.options.check(); err != nil {
+		return err
+	}
+	if err := c.view.check(c.format.json); err != nil {
+		return err
+	}
+	given, err := argument(args)
+	if err != nil {
+		return err
+	}
+	w, err := a.open(cmd.Context())
+	if err != nil {
+		return err
+	}
+	defer w.Close()
+	at, err := a.target(cmd.Context(), w.Project, &c.place, a.told(c.format.json))
+	if err != nil {
+		return err
+	}
+	defer at.close()
+	stop := at.preload(cmd.Context())
+	defer stop()
+	e, err := w.subject(cmd.Context(), &c.config, cmd.Flags(), given)
+	if err != nil {
+		return err
+	}
+	at.banner(a.told(c.format.json))
+	p, err := w.plan(cmd.Context(), e, &c.options, at)
+	if p == nil {
+		return err
+	}
+	if err := a.printPlan(p, &c.view, c.format.json); err != nil {
+		return err
+	}
+	if err := p.Unsupported(); err != nil {
+		a.told(c.format.json).message("warning:", note, "an apply of this plan is refused: "+err.Error())
+	}
+	return p.exit(c.detailed)
 }
 
 // planFlags are those of every command that plans (cli.md 6).
@@ -154,7 +175,7 @@ func (w *workspace) artifact(name string) (*evaluated, error) {
 // plan compares with what is recorded at a target. A plan that was refused says so; where
 // none could be made there is an error.
 func (w *workspace) plan(ctx context.Context, e *evaluated, o *planFlags, at *target) (*planned, error) {
-	snapshot, err := at.Load(ctx)
+	snapshot, err := at.loadForPlan(ctx)
 	if err != nil {
 		return nil, err
 	}

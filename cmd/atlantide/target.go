@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -34,6 +35,8 @@ type target struct {
 	settings project.State
 	store    state.Backend
 	close    func()
+
+	preloaded func() (*state.Snapshot, error) // waits for preload; nil without one
 }
 
 // stateFlags are those of every command that opens the state.
@@ -109,6 +112,27 @@ func (a *app) targetOf(ctx context.Context, p *project.Project, given string, se
 	t.Store = t.store
 	t.Locker = &lease.Stored{Records: t.store, Partition: t.Partition, Times: times}
 	return t, nil
+}
+
+// preload starts to read the state for a plan, which takes about as long as the evaluation of its
+// config. stop cancels the read and waits for it.
+func (t *target) preload(ctx context.Context) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	t.preloaded = sync.OnceValues(func() (*state.Snapshot, error) { return t.Load(ctx) })
+	var reading sync.WaitGroup
+	reading.Go(func() { _, _ = t.preloaded() }) // loadForPlan gets the result
+	return func() {
+		cancel()
+		reading.Wait()
+	}
+}
+
+// loadForPlan is the state that was preloaded, else the present one.
+func (t *target) loadForPlan(ctx context.Context) (*state.Snapshot, error) {
+	if t.preloaded != nil {
+		return t.preloaded()
+	}
+	return t.Load(ctx)
 }
 
 // holder is who holds the lock of the state; "" = nobody.
