@@ -25,7 +25,7 @@ func (a *app) newState() *cobra.Command {
 	}
 	onlyGroups(cmd)
 	cmd.AddCommand(a.newStateList(), a.newStateShow(), a.newStateCheck(), a.newStateBackup(), a.newStateRestore(), a.newStateRm(),
-		a.newStateMigrate(), a.newStateUnlock(), a.newStateCompact(), a.newStateFsck())
+		a.newStateMv(), a.newStateMigrate(), a.newStateUnlock(), a.newStateCompact(), a.newStateFsck())
 	return cmd
 }
 

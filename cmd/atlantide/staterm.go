@@ -66,16 +66,9 @@ func (a *app) removeState(ctx context.Context, c *stateRmCommand, ids []string) 
 	if err := a.confirm(ctx, &c.confirm, fmt.Sprintf("Forget %d node(s)?", len(rows))); err != nil {
 		return err
 	}
-	kept, keep := keeper{}, engine.KeepSnapshot(nil)
-	if c.backup {
-		keep = kept.keep
-	}
-	err = e.RemoveState(ctx, d.at.Place, current, ids, c.force, keep)
-	if kept.snapshot != nil { // it was kept, whatever became of the rest
-		if told := a.out.verdict("kept", "the state in "+oneLine(kept.path)); told != nil && err == nil {
-			err = told
-		}
-	}
+	err = withBackup(a.out, c.backup, func(keep engine.KeepSnapshot) error {
+		return e.RemoveState(ctx, d.at.Place, current, ids, c.force, keep)
+	})
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -132,6 +133,20 @@ func (k *keeper) keep(_ context.Context, s *state.Snapshot) (err error) {
 		k.path, k.snapshot = path, s
 	}
 	return err
+}
+
+// withBackup runs a change of the state, which keeps a snapshot first if one is wanted. Its file
+// is named even if the change fails.
+func withBackup(out screen, wanted bool, change func(engine.KeepSnapshot) error) error {
+	if !wanted {
+		return change(nil)
+	}
+	var kept keeper
+	err := change(kept.keep)
+	if kept.snapshot == nil {
+		return err
+	}
+	return cmp.Or(err, out.verdict("kept", "the state in "+oneLine(kept.path)))
 }
 
 // writeNamed writes the snapshot under a name of its own; place says where a name lies. Two

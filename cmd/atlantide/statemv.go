@@ -1,0 +1,94 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/atlantide-org/atlantide-operator/engine"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/plan"
+)
+
+// stateMvCommand gives a node another id.
+type stateMvCommand struct {
+	place   stateFlags
+	backup  bool
+	confirm confirmFlags
+}
+
+func (a *app) newStateMv() *cobra.Command {
+	c := &stateMvCommand{backup: true}
+	cmd := &cobra.Command{
+		Use:   "mv [OPTIONS] FROM TO",
+		Short: "Give a node another id; its resource stays as it is",
+		Long: "Give a recorded node another name or stack, as an alias in the config would. Its resource is not touched, and what\n" +
+			"refers to it follows. The whole state is kept in a snapshot first, in the working directory.",
+		Args: arguments(2, "FROM", "TO"),
+
+		ValidArgsFunction:     cobra.NoFileCompletions,
+		DisableFlagsInUseLine: true,
+		RunE:                  func(cmd *cobra.Command, args []string) error { return a.moveState(cmd.Context(), c, args[0], args[1]) },
+	}
+	cmd.Flags().SortFlags = false
+	c.place.registerLocking(cmd)
+	onOff(cmd, &c.backup, "backup", "keep the state in a snapshot first", "keep no snapshot")
+	c.confirm.register(cmd)
+	return cmd
+}
+
+func (a *app) moveState(ctx context.Context, c *stateMvCommand, from, to string) error {
+	d, err := a.openState(ctx, &c.place, false)
+	if err != nil {
+		return err
+	}
+	defer d.at.close()
+	known, err := session(d.project, d.at.given)
+	if err != nil {
+		return err
+	}
+	request := engine.MoveRequest{Place: d.at.WithSecrets(known), From: from, To: to}
+	if request.Preview, err = d.at.Load(ctx); err != nil {
+		return err
+	}
+	move, err := engine.PreviewMove(ctx, request)
+	if err != nil {
+		return err
+	}
+	if err := printMove(a.out, from, to, move); err != nil {
+		return err
+	}
+	if err := a.confirm(ctx, &c.confirm, "Move the node?"); err != nil {
+		return err
+	}
+	e, err := d.engine(a)
+	if err != nil {
+		return err
+	}
+	err = withBackup(a.out, c.backup, func(keep engine.KeepSnapshot) error {
+		request.Keep = keep
+		return e.MoveState(ctx, request)
+	})
+	if err != nil {
+		return err
+	}
+	return a.out.verdict("moved", "1 node; declare it as "+oneLine(to)+" before the next apply")
+}
+
+func printMove(out screen, from, to string, move *plan.Move) error {
+	var text strings.Builder
+	text.WriteString("  " + out.in(changed, "~ move "+oneLine(from)+" → "+oneLine(to)) + "\n")
+	if len(move.Dependents) > 0 {
+		fmt.Fprintf(&text, "%d dependent node(s) follow: %s\n", len(move.Dependents), oneLine(model.Listed(move.Dependents, ", ")))
+	}
+	if _, err := fmt.Fprint(out, text.String()); err != nil {
+		return err
+	}
+	if len(move.Stale) > 0 {
+		out.message("warning:", note, "the state alone does not show these dependents to be up to date, so the next plan will change them; "+
+			"an alias in the config may avoid that: "+oneLine(model.Listed(move.Stale, ", ")))
+	}
+	return nil
+}
