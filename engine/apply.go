@@ -24,7 +24,7 @@ import (
 // well, as far as it got.
 func (e *Engine) Apply(ctx context.Context, req ApplyRequest) (*Result, error) {
 	return e.run(ctx, session{
-		at: req.Place, owner: req.Owner, expect: req.Expect, gate: req.Gate,
+		at: req.Place, owner: req.Owner, access: req.Access, expect: req.Expect, gate: req.Gate,
 		source: req.Compilation.Source, secrets: secretsForRun(req.Secrets), reports: req.Report, parallelism: req.Parallelism, retain: req.Retain,
 		plan: func(ctx context.Context, snapshot *state.Snapshot) (*plan.Plan, error) {
 			return e.Plan(ctx, PlanRequest{
@@ -43,7 +43,7 @@ func (e *Engine) Destroy(ctx context.Context, req DestroyRequest) (*Result, erro
 	secrets := secretsForRun(req.Secrets)
 	secrets.Recorder = nil // a destroy records no new value, and must not create an install key
 	return e.run(ctx, session{
-		at: req.Place, owner: req.Owner, expect: req.Expect, gate: req.Gate,
+		at: req.Place, owner: req.Owner, access: req.Access, expect: req.Expect, gate: req.Gate,
 		secrets: secrets, reports: true, parallelism: req.Parallelism,
 		plan: func(ctx context.Context, snapshot *state.Snapshot) (*plan.Plan, error) {
 			return e.PlanDestroy(ctx, PlanDestroyRequest{Snapshot: snapshot, Targets: req.Targets, Envs: req.Envs, Secrets: req.Secrets})
@@ -55,7 +55,8 @@ func (e *Engine) Destroy(ctx context.Context, req DestroyRequest) (*Result, erro
 // session is what apply and destroy have in common.
 type session struct {
 	at      Place
-	owner   string
+	owner   model.Owner
+	access  apply.Access
 	expect  string
 	gate    apply.Gate
 	source  fs.FS
@@ -124,7 +125,8 @@ func (e *Engine) locked(ctx context.Context, s session, h *held, first *state.Sn
 		return err
 	}
 	run := &apply.Run{
-		Provider: e.provider, Schemas: e.Registry.Schemas(), Store: s.at.Store, Partition: s.at.Partition, Lease: h, Owner: s.owner, Source: s.source,
+		Provider: e.provider, Schemas: e.Registry.Schemas(), Store: s.at.Store, Partition: s.at.Partition, Lease: h,
+		Owner: s.owner, Access: s.access, Source: s.source,
 		Parallelism: cmp.Or(s.parallelism, e.parallelism()), NodeTimeout: e.nodeTimeout(), DrainGrace: e.drainGrace(),
 		Backoff: e.backoff(), Now: e.Now, NewID: e.NewID, Events: h.narrator.events(), Gate: s.gate, Secrets: s.secrets,
 		Retain: s.retain,

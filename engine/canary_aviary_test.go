@@ -31,6 +31,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/providers"
 	awsschema "github.com/atlantide-org/atlantide-operator/providers/aws/schema"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 	"github.com/atlantide-org/atlantide-operator/providers/random"
 )
 
@@ -67,8 +68,8 @@ func newAviary(t *testing.T, m mutant, at place, dump func() string) *aviary {
 	}
 	var err error
 	a.registry, err = providers.NewRegistry(
-		watching{files, a.world}, watching{random.New(rand.Reader, time.Now), a.world},
-		&blabber{cloud, a.world}, &blabber{bank, a.world})
+		providertest.Serve(watching{providertest.Flatten(files), a.world}), providertest.Serve(watching{providertest.Flatten(random.New(rand.Reader, time.Now)), a.world}),
+		providertest.Serve(&blabber{cloud, a.world}), providertest.Serve(&blabber{bank, a.world}))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
-	"github.com/atlantide-org/atlantide-operator/providers"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // canaries are secrets of which no two are alike, so that each is found wherever it
@@ -432,7 +432,7 @@ func (w *blabbing) failing(fails map[string]func(string) error) {
 
 // watching takes the secrets that a real provider makes for canaries.
 type watching struct {
-	providers.Provider
+	providertest.Provider
 	world *blabbing
 }
 

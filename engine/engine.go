@@ -68,8 +68,8 @@ type CompileOptions struct {
 type PlanRequest struct {
 	Compilation *ir.Compilation
 	Snapshot    *state.Snapshot
-	Owner       string // model.Request.Owner of every node
-	OnFailure   string // plan.OnFailureHalt
+	Owner       model.Owner // model.Request.Owner of every node
+	OnFailure   string      // plan.OnFailureHalt
 	// Targets narrow the plan to what they match and to all that this depends on; Replace
 	// names what is replaced whatever it looks like. Both are patterns (engine.md GR-19).
 	// Environments are selected by CompileOptions.Envs.
@@ -95,7 +95,8 @@ type PlanDestroyRequest struct {
 type ApplyRequest struct {
 	Place
 	Compilation *ir.Compilation
-	Owner       string
+	Owner       model.Owner
+	Access      apply.Access
 	OnFailure   string
 
 	// As in PlanRequest.
@@ -121,7 +122,8 @@ type ApplyRequest struct {
 // depend on it. A secret that no longer resolves counts as absent (EX-17).
 type DestroyRequest struct {
 	Place
-	Owner   string
+	Owner   model.Owner
+	Access  apply.Access
 	Targets []string
 	Envs    []string // names of environments
 	// Parallelism is how many nodes are at work at once; 0 = the engine's.
@@ -135,7 +137,8 @@ type DestroyRequest struct {
 type RefreshRequest struct {
 	Place    // without Write only its Secrets are used
 	Snapshot *state.Snapshot
-	Owner    string
+	Owner    model.Owner
+	Access   apply.Access
 	Source   fs.FS // what recorded resources of the config's files are compared with; nil = none
 
 	Parallelism int // resources that are read at once; 0 = the engine's
@@ -150,7 +153,8 @@ type RefreshRequest struct {
 type ImportRequest struct {
 	Place       // a dry run takes no lock
 	Compilation *ir.Compilation
-	Owner       string
+	Owner       model.Owner
+	Access      apply.Access
 
 	Node       string
 	ExternalID string

@@ -28,13 +28,15 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state/memory"
 	"github.com/atlantide-org/atlantide-operator/providers"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
+
+var owner = model.Owner{Installation: "test", Namespace: "team-a", Partition: partition}
 
 var _ engine.Registry = (*providers.Registry)(nil)
 
 const (
 	partition = "5f0c1c2e-7c1f-4c7a-9d59-0f7f2a3a9a10"
-	owner     = "team-a/" + partition
 )
 
 // desk is an engine over the local provider, with everything that a run needs.
@@ -47,14 +49,14 @@ type desk struct {
 	calls   map[string]int
 	locks   *atomic.Int32
 	kill    *applytest.Kill // nil = nobody
-	policy  providers.Provider
+	policy  providertest.Provider
 }
 
 func newDesk(t *testing.T) *desk {
 	t.Helper()
 	root := t.TempDir()
 	d := &desk{T: t, store: memory.New(), calls: map[string]int{}, locks: &atomic.Int32{},
-		dataDir: filepath.Join(root, filepath.FromSlash(owner)), policy: local.NewTenants(root, local.Quota{})}
+		dataDir: filepath.Join(root, owner.Namespace, owner.Partition), policy: providertest.Flatten(local.NewTenants(root, local.Quota{}))}
 	d.build()
 	d.locker = d.counted(leasetest.NewLocal(uuid.NewString, func(ctx context.Context, f model.Fence) error { return d.store.Claim(ctx, partition, f) }))
 	return d
@@ -62,11 +64,11 @@ func newDesk(t *testing.T) *desk {
 
 // killable lets a test put a Kill around a provider that the registry holds.
 type killable struct {
-	providers.Provider
+	providertest.Provider
 	desk *desk
 }
 
-func (k killable) around() apply.Provider {
+func (k killable) around() model.Operations {
 	if k.desk.kill == nil {
 		return k.Provider
 	}
@@ -89,7 +91,7 @@ func (k killable) Delete(ctx context.Context, r *model.Request) error {
 func (d *desk) build(beside ...providers.Provider) {
 	d.Helper()
 	counted := make([]providers.Provider, 0, len(beside)+1)
-	for _, p := range append(beside, killable{d.policy, d}) {
+	for _, p := range append(beside, providertest.Serve(killable{d.policy, d})) {
 		counted = append(counted, providers.Count(p, func(_, op string) { d.calls[op]++ }))
 	}
 	registry, err := providers.NewRegistry(counted...)

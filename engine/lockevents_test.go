@@ -22,11 +22,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state/memory"
 	"github.com/atlantide-org/atlantide-operator/providers"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // restless lets every create last a while.
 type restless struct {
-	providers.Provider
+	providertest.Provider
 	takes time.Duration
 }
 
@@ -52,7 +53,7 @@ func (f flaky) RenewLock(ctx context.Context, partition string, fence model.Fenc
 // time; a sink that fails breaks neither run nor renewal.
 func TestRenewalsAreEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		registry, err := providers.NewRegistry(restless{local.NewTenants(t.TempDir(), local.Quota{}), 50 * time.Second})
+		registry, err := providers.NewRegistry(providertest.Serve(restless{providertest.Flatten(local.NewTenants(t.TempDir(), local.Quota{})), 50 * time.Second}))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,12 +8,12 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/providers"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // meeting is a provider whose creates and reads wait for each other.
 type meeting struct {
-	providers.Provider
+	providertest.Provider
 	expected int32
 	arrived  *atomic.Int32
 	all      chan struct{}

@@ -50,7 +50,7 @@ func (e *Engine) PlanDestroy(ctx context.Context, req PlanDestroyRequest) (*plan
 }
 
 // validate hands each provider all of its declared nodes at once, in id order.
-func (e *Engine) validate(ctx context.Context, doc *ir.Document, owner string, source fs.FS) error {
+func (e *Engine) validate(ctx context.Context, doc *ir.Document, owner model.Owner, source fs.FS) error {
 	nodes := map[string][]*model.Request{}
 	for i := range doc.Nodes {
 		n := &doc.Nodes[i]

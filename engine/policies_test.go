@@ -10,7 +10,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/policy"
 	"github.com/atlantide-org/atlantide-operator/engine/policy/cel"
-	"github.com/atlantide-org/atlantide-operator/providers"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // enforcing puts enforce() calls in front of a body.
@@ -44,7 +44,7 @@ func TestPoliciesAreAskedBeforeTheLock(t *testing.T) {
 }
 
 // judging is a provider whose type binds a policy to itself.
-type judging struct{ providers.Provider }
+type judging struct{ providertest.Provider }
 
 func (j judging) Schema() *model.ProviderSchema {
 	schema := *j.Provider.Schema()

@@ -30,7 +30,7 @@ func TestPartitionsOfOneStore(t *testing.T) {
 	d := newDesk(t)
 	other := uuid.NewString()
 	request := d.request("File('b', path='b', content='theirs')\noutput('o', 'theirs')")
-	request.Partition, request.Owner = other, "team-b/"+other
+	request.Partition, request.Owner = other, model.Owner{Installation: "test", Namespace: "team-b", Partition: other}
 	request.Locker = leasetest.NewLocal(uuid.NewString, func(ctx context.Context, f model.Fence) error { return d.store.Claim(ctx, other, f) })
 	d.mustApply("File('a', path='a', content='ours')\noutput('o', 'ours')")
 	result, err := d.engine.Apply(t.Context(), request)

@@ -21,6 +21,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
 	"github.com/atlantide-org/atlantide-operator/providers"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 	"github.com/atlantide-org/atlantide-operator/providers/random"
 )
 
@@ -98,7 +99,7 @@ with Stack("s", region="r"):
 }
 
 // listing is a provider of one data source, whose output is a list.
-type listing struct{ providers.Provider }
+type listing struct{ providertest.Provider }
 
 func (listing) Schema() *model.ProviderSchema {
 	text := model.FieldType{Kind: model.KindString}
@@ -139,7 +140,7 @@ type outputDesk struct {
 func newOutputDesk(t *testing.T, at place) *outputDesk {
 	t.Helper()
 	files := local.NewTenants(t.TempDir(), local.Quota{})
-	registry, err := providers.NewRegistry(files, random.New(rand.Reader, time.Now), listing{})
+	registry, err := providers.NewRegistry(files, random.New(rand.Reader, time.Now), providertest.Serve(listing{}))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ type UnchangedRequest struct {
 	Compilation *ir.Compilation
 	Partition   string
 	Store       state.Marks
-	Owner       string // as in PlanRequest
+	Owner       model.Owner // as in PlanRequest
 }
 
 // Unchanged reports whether it is known that a plan of the whole compilation has nothing
@@ -47,7 +47,7 @@ func (e *Engine) Unchanged(ctx context.Context, req UnchangedRequest) (serial in
 // Remember marks a partition as what the plan found, if it is what Unchanged may answer
 // true for: a plan of everything that has nothing to do and nothing to say. Any other plan
 // leaves the partition as it is. The plan may be of a snapshot that is not the newest.
-func (e *Engine) Remember(ctx context.Context, partition string, store state.Marks, owner string, p *plan.Plan) error {
+func (e *Engine) Remember(ctx context.Context, partition string, store state.Marks, owner model.Owner, p *plan.Plan) error {
 	if !quiet(p) {
 		return nil
 	}
@@ -72,7 +72,7 @@ const markFormat = 2
 // markOf is the digest of all that a plan takes from a compilation; "" when a plan depends
 // on more than that and the state: on a secret, on what another Stack put out, on what a
 // data source reads, on whether values are sealed, and with which key.
-func (e *Engine) markOf(c *ir.Compilation, owner string) (string, error) {
+func (e *Engine) markOf(c *ir.Compilation, owner model.Owner) (string, error) {
 	for i := range c.Document.Nodes {
 		if !e.settled(&c.Document.Nodes[i]) {
 			return "", nil
@@ -102,7 +102,7 @@ func (e *Engine) markOf(c *ir.Compilation, owner string) (string, error) {
 	text, err := model.EncodeJSON(map[string]any{
 		"format": int64(markFormat), "document": c.Hash, "edges": edges, "outputs": outputs, "policies": policies,
 		"inputs": orNone(c.Inputs), "declared": list(c.EnvsDeclared), "selected": list(c.EnvsSelected), "pins": pins,
-		"warnings": list(c.Warnings), "owner": owner, "plain": e.PlainSecrets,
+		"warnings": list(c.Warnings), "owner": owner.String(), "plain": e.PlainSecrets,
 	})
 	if err != nil {
 		return "", err

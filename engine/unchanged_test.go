@@ -48,7 +48,7 @@ func (d *desk) remembered(c *ir.Compilation) *plan.Plan {
 	return p
 }
 
-func (d *desk) planned(c *ir.Compilation, owner string) *plan.Plan {
+func (d *desk) planned(c *ir.Compilation, owner model.Owner) *plan.Plan {
 	d.Helper()
 	p, err := d.engine.Plan(d.Context(), engine.PlanRequest{Compilation: c, Snapshot: d.snapshot(), Owner: owner, OnFailure: plan.OnFailureHalt})
 	if err != nil {
@@ -57,7 +57,7 @@ func (d *desk) planned(c *ir.Compilation, owner string) *plan.Plan {
 	return p
 }
 
-func (d *desk) unchanged(c *ir.Compilation, owner string) bool {
+func (d *desk) unchanged(c *ir.Compilation, owner model.Owner) bool {
 	d.Helper()
 	serial, unchanged, err := d.engine.Unchanged(d.Context(), engine.UnchangedRequest{Compilation: c, Partition: partition, Store: d.store, Owner: owner})
 	if err != nil {
@@ -161,7 +161,7 @@ func (d *desk) disturb(t *rapid.T) string {
 
 // leftOut fails unless a plan that the short way leaves out is empty; it reports whether it
 // does.
-func (d *desk) leftOut(t interface{ Fatalf(string, ...any) }, what string, c *ir.Compilation, owner string) bool {
+func (d *desk) leftOut(t interface{ Fatalf(string, ...any) }, what string, c *ir.Compilation, owner model.Owner) bool {
 	if !d.unchanged(c, owner) {
 		return false
 	}
@@ -191,7 +191,7 @@ func TestLawUnchangedMeansAnEmptyPlan(t *testing.T) {
 		}
 		disturbed := d.disturb(rt)
 		after, inputs := drawConfig(rt, of, false)
-		whose := rapid.SampledFrom([]string{owner, owner, owner, "team-b/" + partition}).Draw(rt, "whose")
+		whose := rapid.SampledFrom([]model.Owner{owner, owner, owner, {Installation: "test", Namespace: "team-b", Partition: partition}}).Draw(rt, "whose")
 		if !d.leftOut(rt, disturbed+"\n"+before+"became\n"+after, d.compiledText(after, inputs), whose) {
 			return
 		}

@@ -7,10 +7,13 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/providers"
+	"github.com/atlantide-org/atlantide-operator/providers/aws"
+	"github.com/atlantide-org/atlantide-operator/providers/local"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
+	"github.com/atlantide-org/atlantide-operator/providers/random"
 )
 
 type named struct {
-	providers.Provider
 	schema model.ProviderSchema
 }
 
@@ -28,8 +31,9 @@ func (n named) Update(context.Context, *model.Request) (model.Outputs, error) { 
 
 func (n named) Delete(context.Context, *model.Request) error { return nil }
 
-func provider(name, version string) named {
-	return named{schema: model.ProviderSchema{Name: name, Version: version}}
+func provider(name, version string) providers.Provider {
+	thing := &model.ResourceType{Name: name + ".Thing", Provider: name, Class: "Thing", Kind: model.KindResource}
+	return providertest.Serve(named{schema: model.ProviderSchema{Name: name, Version: version, Types: []*model.ResourceType{thing}}})
 }
 
 func TestNewRegistry(t *testing.T) {
@@ -68,13 +72,29 @@ func TestNewRegistryRefuses(t *testing.T) {
 func TestCount(t *testing.T) {
 	ctx := context.Background()
 	var seen []string
-	p := providers.Count(provider("a", "1.0.0"), func(provider, op string) { seen = append(seen, provider+" "+op) })
+	r := &model.Request{Node: model.NodeOf("s:a.Thing:t")}
+	p := providertest.Flatten(providers.Count(provider("a", "1.0.0"), func(provider, op string) { seen = append(seen, provider+" "+op) }))
 	_ = p.Validate(ctx, nil)
-	_, _ = p.Create(ctx, nil)
-	_, _, _ = p.Read(ctx, nil)
-	_, _ = p.Update(ctx, nil)
-	_ = p.Delete(ctx, nil)
+	_, _ = p.Create(ctx, r)
+	_, _, _ = p.Read(ctx, r)
+	_, _ = p.Update(ctx, r)
+	_ = p.Delete(ctx, r)
 	if want := []string{"a create", "a read", "a update", "a delete"}; !slices.Equal(seen, want) {
 		t.Errorf("counted %v, want %v", seen, want)
+	}
+}
+
+// A type that a plan lets through must have operations, and one that has them is let through.
+func TestEveryTypeHasOperationsOrIsPlanOnly(t *testing.T) {
+	for _, p := range []providers.Provider{local.NewTenants("", local.Quota{}), random.New(nil, nil), aws.New()} {
+		session, err := p.Open(t.Context(), nil, model.Credentials{}, model.Owner{Installation: "test", Partition: "p"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, declared := range p.Schema().Types {
+			if has := session.Types[declared.Name] != nil; has == (declared.PlanOnly != "") {
+				t.Errorf("%s: has operations: %v, plan only: %q", declared.Name, has, declared.PlanOnly)
+			}
+		}
 	}
 }

@@ -276,7 +276,7 @@ func (a *app) nothingLeft(c *applyCommand, p *planned) error {
 // execute runs the plan that was shown.
 func (a *app) execute(ctx context.Context, c *applyCommand, w *workspace, at *target, p *planned) error {
 	request := engine.ApplyRequest{
-		Compilation: p.evaluated.Compilation, Place: at.WithSecrets(p.session),
+		Compilation: p.evaluated.Compilation, Place: at.WithSecrets(p.session), Owner: at.owner(), Access: ambientAccess,
 		OnFailure: c.options.onFailure, Targets: c.options.targets, Replace: c.options.replace,
 		Report: c.deploys, Expect: c.run.expect,
 	}

@@ -106,7 +106,7 @@ func (a *app) importInto(ctx context.Context, c *importCommand, w *workspace, e 
 		return err
 	}
 	request := engine.ImportRequest{
-		Compilation: e.Compilation, Place: at.WithSecrets(known),
+		Compilation: e.Compilation, Place: at.WithSecrets(known), Owner: at.owner(), Access: ambientAccess,
 		Node: c.node, ExternalID: c.external, IDField: c.idField, DryRun: c.dryRun, Force: c.force, AllowDrift: c.allowDrift,
 	}
 	if c.node == "" {

@@ -117,7 +117,7 @@ func (c *refreshCommand) read(ctx context.Context, w *workspace, at *target, sna
 		return nil, err
 	}
 	drift, err := w.engine.Refresh(ctx, engine.RefreshRequest{
-		Snapshot: snapshot, Source: w.tree, Place: at.WithSecrets(known),
+		Snapshot: snapshot, Source: w.tree, Place: at.WithSecrets(known), Owner: at.owner(), Access: ambientAccess,
 		Write: c.write, Prune: c.prune,
 	})
 	if drift == nil && c.write && ctx.Err() != nil && !model.IsKind(err, model.InterruptedRunError) {

@@ -13,6 +13,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
+	"github.com/atlantide-org/atlantide-operator/providers"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // recordedConfig leaves a state with something of everything: resources that are read in
@@ -234,7 +236,7 @@ func TestRefreshAndTheLock(t *testing.T) {
 
 // contentsProvider is a provider whose reads also tell what stands in a file, as those of a cloud
 // tell how something is configured.
-type contentsProvider struct{ model.Provider }
+type contentsProvider struct{ providertest.Provider }
 
 func (p contentsProvider) Read(ctx context.Context, r *model.Request) (model.Observed, bool, error) {
 	live, found, err := p.Provider.Read(ctx, r)
@@ -252,7 +254,7 @@ type contentsRegistry struct{ engine.Registry }
 
 func (r contentsRegistry) Provider(name string) (model.Provider, bool) {
 	p, ok := r.Registry.Provider(name)
-	return contentsProvider{p}, ok
+	return providertest.Serve(contentsProvider{providertest.Flatten(p.(providers.Provider))}), ok
 }
 
 // withContents does the work of a command where reads tell what stands in files. An error

@@ -20,6 +20,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -133,6 +134,11 @@ func (t *target) loadForPlan(ctx context.Context) (*state.Snapshot, error) {
 		return t.preloaded()
 	}
 	return t.Load(ctx)
+}
+
+// owner is who the resources of the state belong to.
+func (t *target) owner() model.Owner {
+	return model.Owner{Installation: state.CommandLineInstallation, Partition: t.Partition}
 }
 
 // holder is who holds the lock of the state; "" = nobody.

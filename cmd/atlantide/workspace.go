@@ -13,6 +13,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/components"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/providers"
 	"github.com/atlantide-org/atlantide-operator/providers/aws"
@@ -111,6 +112,11 @@ func newRegistry(p *project.Project, database string) (*providers.Registry, erro
 		return nil, err
 	}
 	return providers.NewRegistry(files, random.New(rand.Reader, time.Now), aws.New())
+}
+
+// ambientAccess lets providers act as whoever runs the command.
+func ambientAccess(context.Context, string) (model.Settings, model.Credentials, error) {
+	return nil, model.Credentials{Ambient: true}, nil
 }
 
 // ownFiles are what a project keeps about itself, under whichever profile. A config that got

@@ -74,7 +74,7 @@ func wire(ctx context.Context, config *rest.Config, o *options, installation str
 	if err != nil {
 		return nil, err
 	}
-	stacks, err := addStacks(mgr, config, o, metrics, store)
+	stacks, err := addStacks(mgr, config, o, installation, metrics, store)
 	if err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
@@ -101,7 +101,7 @@ func newManager(config *rest.Config, o *options) (manager.Manager, error) {
 	})
 }
 
-func addStacks(mgr manager.Manager, config *rest.Config, o *options, metrics *stack.Metrics, store state.OperatorStore) (*stack.Reconciler, error) {
+func addStacks(mgr manager.Manager, config *rest.Config, o *options, installation string, metrics *stack.Metrics, store state.OperatorStore) (*stack.Reconciler, error) {
 	files := local.NewTenants(o.localDataRoot, o.localQuota, local.WithOrphans(store.Unowned))
 	registry, err := providers.NewRegistry(
 		providers.Count(files, metrics.CountProviderCall),
@@ -111,8 +111,9 @@ func addStacks(mgr manager.Manager, config *rest.Config, o *options, metrics *st
 		return nil, err
 	}
 	stacks, err := stack.Setup(mgr, stack.Config{
-		Engine: &engine.Engine{Registry: registry, Now: time.Now, NewID: uuid.NewString},
-		State:  store, Metrics: metrics, Fuel: o.fuel, Memory: o.memory, MemoryTotal: o.memoryTotal, Jitter: jitter,
+		Installation: installation,
+		Engine:       &engine.Engine{Registry: registry, Now: time.Now, NewID: uuid.NewString},
+		State:        store, Metrics: metrics, Fuel: o.fuel, Memory: o.memory, MemoryTotal: o.memoryTotal, Jitter: jitter,
 		Locks: stack.Locks{
 			REST: config, Namespace: o.leaseNamespace, Identity: identity(),
 			TTL: o.leaseTTL, Renew: o.leaseRenew, Grace: o.leaseGrace,

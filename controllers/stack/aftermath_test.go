@@ -26,7 +26,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
-	"github.com/atlantide-org/atlantide-operator/providers"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // named is a file whose name follows from the content of another one.
@@ -115,7 +115,7 @@ func TestUnfinishedBacksOff(t *testing.T) {
 
 // slowDelete holds the first delete until it is let go on.
 type slowDelete struct {
-	providers.Provider
+	providertest.Provider
 	entered, leave chan struct{}
 	deletes        *atomic.Int64
 }
@@ -138,7 +138,7 @@ func TestCancelledDestroyStays(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
 	slow := slowDelete{entered: make(chan struct{}), leave: make(chan struct{}), deletes: &atomic.Int64{}}
-	o := l.operate(withProvider(func(p providers.Provider) providers.Provider { slow.Provider = p; return slow }))
+	o := l.operate(withProvider(func(p providertest.Provider) providertest.Provider { slow.Provider = p; return slow }))
 	s := l.applied(l.create(l.stackOf("greeting", variantA(), destroyed)))
 	l.remove(s)
 	<-slow.entered

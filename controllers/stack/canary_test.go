@@ -37,13 +37,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/providers"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 	"github.com/atlantide-org/atlantide-operator/providers/random"
 )
 
 // indiscreet is a provider with a sensitive field, whose errors repeat what it was called
 // with while it is loud.
 type indiscreet struct {
-	providers.Provider
+	providertest.Provider
 	loud *atomic.Bool
 }
 
@@ -142,7 +143,7 @@ func TestCanary(t *testing.T) {
 		set.log = func(*reconcile.Request) logr.Logger { return logger }
 		set.engine = func(Engine) Engine {
 			registry, err := providers.NewRegistry(
-				indiscreet{local.NewTenants(l.dataRoot, local.Quota{}), loud}, random.New(strings.NewReader(strings.Repeat("Q7z", 4096)), time.Now))
+				providertest.Serve(indiscreet{providertest.Flatten(local.NewTenants(l.dataRoot, local.Quota{})), loud}), random.New(strings.NewReader(strings.Repeat("Q7z", 4096)), time.Now))
 			l.Expect(err).NotTo(gomega.HaveOccurred())
 			return &engine.Engine{
 				Registry: registry, Now: time.Now, NewID: uuid.NewString,

@@ -118,7 +118,7 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 	working, done := r.working(ctx, n)
 	defer done()
 	result, err := r.Engine.Destroy(state.LimitLoad(working, limit), engine.DestroyRequest{
-		Place: r.placeOf(n), Owner: sc.owner(),
+		Place: r.placeOf(n), Owner: r.ownerOf(sc),
 		Expect: record.ChangesetDigest, Gate: n.gate(r), Parallelism: parallelism(&sc.stack.Spec),
 	})
 	r.recordResult(ctx, n, result, err)

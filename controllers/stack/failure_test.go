@@ -22,12 +22,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
-	"github.com/atlantide-org/atlantide-operator/providers"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // faultyProvider fails the calls that are named "op name", as in "create receipt".
 type faultyProvider struct {
-	providers.Provider
+	providertest.Provider
 	faults *atomic.Pointer[[]string]
 }
 
@@ -74,7 +74,7 @@ func TestFailureModes(t *testing.T) {
 			l := newLand(t)
 			faults := &atomic.Pointer[[]string]{}
 			faults.Store(&c.faults)
-			l.operate(withProvider(func(p providers.Provider) providers.Provider { return faultyProvider{p, faults} }))
+			l.operate(withProvider(func(p providertest.Provider) providertest.Provider { return faultyProvider{p, faults} }))
 			s := l.settled(l.create(l.stackOf("greeting", variantA(), c.change)), metav1.ConditionFalse, c.want)
 			if diff := cmp.Diff([]string{"Ready=False/" + c.want, "Reconciling=True/" + c.want}, brief(s.Status)); diff != "" {
 				t.Error(diff)
@@ -101,7 +101,7 @@ func TestFailedDeleteUndoesNothing(t *testing.T) {
 	l := newLand(t)
 	faults := &atomic.Pointer[[]string]{}
 	faults.Store(&[]string{"delete b"})
-	l.operate(withProvider(func(p providers.Provider) providers.Provider { return faultyProvider{p, faults} }))
+	l.operate(withProvider(func(p providertest.Provider) providertest.Provider { return faultyProvider{p, faults} }))
 	s := l.applied(l.create(l.stackOf("pair", pair("a", true), require(v1alpha1.ApprovalNever))))
 	s = l.settled(l.edit(s, setConfig(pair("changed", false))), metav1.ConditionFalse, v1alpha1.ReasonApplyHalted)
 	if files := l.files(s); files["a.txt"] != "changed" || files["b.txt"] != "b" {

@@ -26,6 +26,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 	"github.com/atlantide-org/atlantide-operator/providers"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // duel is one Stack that two processes work on: a database, a Lease on a real API server,
@@ -54,7 +55,7 @@ type process struct {
 
 type processOptions struct {
 	store    func(state.Store) state.Store
-	provider func(providers.Provider) providers.Provider
+	provider func(providertest.Provider) providertest.Provider
 	leases   func(*locks.Options)
 }
 
@@ -72,11 +73,11 @@ func (d *duel) process(identity string, o processOptions) *process {
 	if p.seen = p.store; o.store != nil {
 		p.seen = o.store(p.store)
 	}
-	files := providers.Provider(local.NewTenants(d.root, local.Quota{}))
+	files := providertest.Flatten(local.NewTenants(d.root, local.Quota{}))
 	if o.provider != nil {
 		files = o.provider(files)
 	}
-	registry, err := providers.NewRegistry(files)
+	registry, err := providers.NewRegistry(providertest.Serve(files))
 	if err != nil {
 		d.Fatal(err)
 	}
@@ -112,7 +113,7 @@ func (p *process) apply(config, onFailure string) (*engine.Result, error) {
 	p.Helper()
 	return p.engine.Apply(p.Context(), engine.ApplyRequest{
 		Compilation: p.compile(config), Place: engine.Place{Partition: string(p.uid), Store: p.seen, Locker: p.leases.For(p.stack, p.uid)},
-		Owner: p.stack.Namespace + "/" + string(p.uid), OnFailure: onFailure,
+		Owner: model.Owner{Installation: "test", Namespace: p.stack.Namespace, Partition: string(p.uid)}, OnFailure: onFailure,
 	})
 }
 
@@ -211,13 +212,13 @@ func written(b state.Batch) string {
 
 // scripted counts the changing calls of a run, and lets the create of one node fail.
 type scripted struct {
-	providers.Provider
+	providertest.Provider
 	fails  string // name of the node
 	calls  atomic.Int64
 	before func(op string, r *model.Request)
 }
 
-func (s *scripted) around(p providers.Provider) providers.Provider {
+func (s *scripted) around(p providertest.Provider) providertest.Provider {
 	s.Provider = p
 	return s
 }

@@ -20,12 +20,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
-	"github.com/atlantide-org/atlantide-operator/providers"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // hookedProvider does something when a resource is updated or deleted.
 type hookedProvider struct {
-	providers.Provider
+	providertest.Provider
 	updating func()
 	deletes  *atomic.Int64
 }
@@ -48,7 +48,7 @@ func TestHeadThatMovesBetweenPhases(t *testing.T) {
 	s := l.stackOf("pair", pair("a", true), require(v1alpha1.ApprovalNever))
 	deletes := &atomic.Int64{}
 	keepB := sync.OnceFunc(func() { l.edit(s, setConfig(pair("changed", true))) })
-	l.operate(withProvider(func(p providers.Provider) providers.Provider { return hookedProvider{p, keepB, deletes} }))
+	l.operate(withProvider(func(p providertest.Provider) providertest.Provider { return hookedProvider{p, keepB, deletes} }))
 	s = l.applied(l.create(s))
 	l.edit(s, setConfig(pair("changed", false)))
 	l.eventually(func(g gomega.Gomega) { g.Expect(l.read(s).Generation).To(gomega.BeNumerically("==", 3)) })
@@ -230,7 +230,7 @@ func TestBookkeepingThatFails(t *testing.T) {
 	}
 	deletes := &atomic.Int64{}
 	o := l.operate(func(set *settings) {
-		set.provider = func(p providers.Provider) providers.Provider { return hookedProvider{p, strikeLater, deletes} }
+		set.provider = func(p providertest.Provider) providertest.Provider { return hookedProvider{p, strikeLater, deletes} }
 		set.state = func(s state.OperatorStore) state.OperatorStore { return faultyState{s, &load, &release, &advance} }
 	})
 	s := l.applied(l.create(l.stackOf("pair", pair("0", true))))

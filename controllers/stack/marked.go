@@ -42,7 +42,7 @@ func (r *Reconciler) stillSteady(ctx context.Context, sc *scope) (outcome, bool)
 		return outcome{}, false
 	}
 	serial, unchanged, err := r.Engine.Unchanged(ctx, engine.UnchangedRequest{
-		Compilation: c, Partition: sc.partition(), Store: r.Store, Owner: sc.owner(),
+		Compilation: c, Partition: sc.partition(), Store: r.Store, Owner: r.ownerOf(sc),
 	})
 	if err != nil || !unchanged || serial != sc.stack.Status.State.Serial {
 		return outcome{}, false
@@ -64,7 +64,7 @@ func (sc *scope) saidSteady() bool {
 // mark leaves for the next process what a plan with nothing to do found out. Without it that
 // one plans once more.
 func (r *Reconciler) mark(ctx context.Context, sc *scope, p *plan.Plan) {
-	if err := r.Engine.Remember(ctx, sc.partition(), r.Store, sc.owner(), p); err != nil {
+	if err := r.Engine.Remember(ctx, sc.partition(), r.Store, r.ownerOf(sc), p); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot mark what is recorded as applied")
 	}
 }

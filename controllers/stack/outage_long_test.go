@@ -19,19 +19,19 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
-	"github.com/atlantide-org/atlantide-operator/providers"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // steadyProvider takes a second for every create, and notes when it began.
 type steadyProvider struct {
-	providers.Provider
+	providertest.Provider
 	mu      sync.Mutex
 	creates map[string]int
 	deletes int
 	last    time.Time
 }
 
-func (p *steadyProvider) around(inner providers.Provider) providers.Provider {
+func (p *steadyProvider) around(inner providertest.Provider) providertest.Provider {
 	p.Provider = inner
 	return p
 }

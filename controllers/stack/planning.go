@@ -86,7 +86,7 @@ func (r *Reconciler) plan(ctx context.Context, sc *scope) (*planned, error) {
 // planOf plans what brings a snapshot to what is declared.
 func (r *Reconciler) planOf(ctx context.Context, sc *scope, c *ir.Compilation, snapshot *state.Snapshot) (*plan.Plan, error) {
 	return r.Engine.Plan(ctx, engine.PlanRequest{
-		Compilation: c, Snapshot: snapshot, Owner: sc.owner(), OnFailure: onFailure(sc.stack), Secrets: sc.session,
+		Compilation: c, Snapshot: snapshot, Owner: r.ownerOf(sc), OnFailure: onFailure(sc.stack), Secrets: sc.session,
 	})
 }
 

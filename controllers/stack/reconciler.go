@@ -27,6 +27,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -48,6 +49,9 @@ type Reconciler struct {
 	Client client.Client // reads from the cache
 	Live   client.Reader // reads from the API server
 	Events events.EventRecorder
+
+	// Installation is the id of this operator among those that share a database or a cloud account.
+	Installation string
 
 	Engine Engine
 	Store  state.OperatorStore
@@ -90,7 +94,7 @@ type Engine interface {
 	Refresh(ctx context.Context, request engine.RefreshRequest) (*apply.Drift, error)
 	// Unchanged reports whether a mark that Remember left says that all is applied.
 	Unchanged(ctx context.Context, request engine.UnchangedRequest) (serial int64, unchanged bool, err error)
-	Remember(ctx context.Context, partition string, store state.Marks, owner string, p *plan.Plan) error
+	Remember(ctx context.Context, partition string, store state.Marks, owner model.Owner, p *plan.Plan) error
 }
 
 // Leases makes the locks of Stacks.
@@ -160,8 +164,10 @@ func (sc *scope) partition() string { return string(sc.stack.UID) }
 
 func (sc *scope) key() types.NamespacedName { return client.ObjectKeyFromObject(sc.stack) }
 
-// owner is who the resources of a Stack belong to (model.Request.Owner).
-func (sc *scope) owner() string { return sc.stack.Namespace + "/" + string(sc.stack.UID) }
+// ownerOf is who the resources of a Stack belong to.
+func (r *Reconciler) ownerOf(sc *scope) model.Owner {
+	return model.Owner{Installation: r.Installation, Namespace: sc.stack.Namespace, Partition: sc.partition()}
+}
 
 // secrets are those of the reconcile; nil until they were opened.
 func (sc *scope) secrets() engine.Secrets {

@@ -46,7 +46,7 @@ func (r *Reconciler) survey(ctx context.Context, sc *scope, handle lease.Handle,
 		text += "what it left is not known: " + said(err)
 	} else {
 		drift, err := r.Engine.Refresh(ctx, engine.RefreshRequest{
-			Snapshot: snapshot, Owner: sc.owner(), Place: engine.Place{Secrets: sc.secrets()}, Parallelism: parallelism(&sc.stack.Spec),
+			Snapshot: snapshot, Owner: r.ownerOf(sc), Place: engine.Place{Secrets: sc.secrets()}, Parallelism: parallelism(&sc.stack.Spec),
 		})
 		text += leftBehind(snapshot, drift, err)
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
-	"github.com/atlantide-org/atlantide-operator/providers"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // Two operators without a leader: every Stack is worked on, none twice (O-14).
@@ -56,7 +56,7 @@ func TestTwoReplicas(t *testing.T) {
 
 // slowProvider holds creates until it is let go on.
 type slowProvider struct {
-	providers.Provider
+	providertest.Provider
 	entered chan string
 	leave   chan struct{}
 }
@@ -65,7 +65,7 @@ func newSlowProvider() *slowProvider {
 	return &slowProvider{entered: make(chan string, 16), leave: make(chan struct{})}
 }
 
-func (p *slowProvider) around(inner providers.Provider) providers.Provider {
+func (p *slowProvider) around(inner providertest.Provider) providertest.Provider {
 	p.Provider = inner
 	return p
 }
@@ -237,7 +237,7 @@ func TestHeadThatMovesBeforeTheRun(t *testing.T) {
 			}
 			once := sync.OnceFunc(func() { c.move(l, s) })
 			l.operate(func(set *settings) {
-				set.provider = func(p providers.Provider) providers.Provider { return noting{p, older} }
+				set.provider = func(p providertest.Provider) providertest.Provider { return noting{p, older} }
 				set.engine = func(e Engine) Engine { return interrupted{e, once} }
 			})
 			l.create(s)
@@ -262,7 +262,7 @@ func (i interrupted) Apply(ctx context.Context, r engine.ApplyRequest) (*engine.
 
 // noting counts the files of the older config.
 type noting struct {
-	providers.Provider
+	providertest.Provider
 	older *atomic.Int64
 }
 

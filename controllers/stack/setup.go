@@ -17,6 +17,9 @@ import (
 
 // Config is what a reconciler is made from, beside a manager.
 type Config struct {
+	// Installation is the id of the operator, a part of the owner of every resource.
+	Installation string
+
 	Engine  Engine
 	State   state.OperatorStore
 	Metrics *Metrics
@@ -81,7 +84,7 @@ func Setup(mgr ctrl.Manager, c Config) (*Reconciler, error) {
 	}
 	r := New(Reconciler{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Events: mgr.GetEventRecorder(reporter),
-		Engine: c.Engine, Store: c.State, Leases: leases,
+		Installation: c.Installation, Engine: c.Engine, Store: c.State, Leases: leases,
 		Views:   &planview.Publisher{Client: mgr.GetClient(), Live: mgr.GetAPIReader()},
 		Secrets: sessions,
 		Folders: c.Folders, Retention: c.Retention,

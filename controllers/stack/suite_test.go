@@ -43,6 +43,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 	"github.com/atlantide-org/atlantide-operator/providers"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 func TestMain(m *testing.M) {
@@ -151,7 +152,7 @@ type operator struct {
 
 // settings are what a test changes of an operator.
 type settings struct {
-	provider func(providers.Provider) providers.Provider
+	provider func(providertest.Provider) providertest.Provider
 	engine   func(Engine) Engine
 	state    func(state.OperatorStore) state.OperatorStore
 	log      func(*reconcile.Request) logr.Logger // nil = none
@@ -161,7 +162,7 @@ type settings struct {
 	sweeps   bool
 }
 
-func withProvider(wrap func(providers.Provider) providers.Provider) func(*settings) {
+func withProvider(wrap func(providertest.Provider) providertest.Provider) func(*settings) {
 	return func(s *settings) { s.provider = wrap }
 }
 
@@ -172,7 +173,7 @@ func (l *land) operate(change ...func(*settings)) *operator {
 	config.Impersonate = rest.ImpersonationConfig{UserName: account, Groups: []string{"system:authenticated"}}
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return counting{next, o} })
 	set := settings{
-		provider: func(p providers.Provider) providers.Provider { return p },
+		provider: func(p providertest.Provider) providertest.Provider { return p },
 		engine:   func(e Engine) Engine { return e },
 		state:    func(s state.OperatorStore) state.OperatorStore { return s },
 		locks:    func(*Locks) {},
@@ -204,7 +205,7 @@ func (l *land) operate(change ...func(*settings)) *operator {
 	})
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	files := local.NewTenants(l.dataRoot, local.Quota{}, local.WithOrphans(store.Unowned))
-	registry, err := providers.NewRegistry(providers.Count(set.provider(files), o.metrics.CountProviderCall))
+	registry, err := providers.NewRegistry(providers.Count(providertest.Serve(set.provider(providertest.Flatten(files))), o.metrics.CountProviderCall))
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	leaseLocks := Locks{
 		REST: config, Namespace: l.leases, Identity: "test_" + uuid.NewString()[:8],
@@ -213,8 +214,9 @@ func (l *land) operate(change ...func(*settings)) *operator {
 	set.locks(&leaseLocks)
 	skip := true
 	wiring := Config{
-		Engine: set.engine(&engine.Engine{Registry: registry, Now: time.Now, NewID: uuid.NewString, DrainGrace: 10 * time.Second}),
-		State:  set.state(store), Metrics: o.metrics,
+		Installation: "test",
+		Engine:       set.engine(&engine.Engine{Registry: registry, Now: time.Now, NewID: uuid.NewString, DrainGrace: 10 * time.Second}),
+		State:        set.state(store), Metrics: o.metrics,
 		Jitter:     func(d time.Duration) time.Duration { return min(d, time.Second) }, // nobody wants to wait
 		Locks:      leaseLocks,
 		Folders:    files.Folders(),
@@ -488,12 +490,12 @@ func (l *land) eventually(check func(g gomega.Gomega)) {
 
 // failingProvider makes the operations of a provider fail while broken holds.
 type failingProvider struct {
-	providers.Provider
+	providertest.Provider
 	broken *atomic.Bool
 }
 
 func breakable(broken *atomic.Bool) func(*settings) {
-	return withProvider(func(p providers.Provider) providers.Provider { return failingProvider{p, broken} })
+	return withProvider(func(p providertest.Provider) providertest.Provider { return failingProvider{p, broken} })
 }
 
 func (f failingProvider) Create(ctx context.Context, r *model.Request) (model.Outputs, error) {

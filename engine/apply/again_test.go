@@ -109,8 +109,8 @@ func (f frank) Read(ctx context.Context, r *model.Request) (model.Observed, bool
 func TestWhatIsBeingMadeIsMadeByItsAttempt(t *testing.T) {
 	refresh := func(b *bench, prune bool) {
 		r := b.refresher()
-		r.Provider = func(string) (apply.Provider, bool) { return frank{b.world}, true }
-		r.Owner, r.Record, r.Prune = "ns/uid", b.recording(), prune
+		r.Provider = serving(frank{b.world})
+		r.Owner, r.Record, r.Prune = owner, b.recording(), prune
 		if _, err := r.Run(t.Context(), b.snapshot()); err != nil {
 			t.Fatal(err)
 		}

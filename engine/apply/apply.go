@@ -11,6 +11,7 @@
 //	control.go                                    stopping, draining, loss of the lock
 //	journal.go                                    the only way into the store
 //	call.go, requests.go                          the only way to change the world
+//	sessions.go                                   providers, opened for one run
 //	resolver.go, identity.go, addresses.go        values, and which object they name
 //	ledger.go, events.go                          what was done, and who hears of it
 //
@@ -19,11 +20,19 @@
 package apply
 
 import (
+	"context"
+
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Provider is what apply asks of a provider.
-type Provider interface{ model.Operations }
+// Provider is what apply asks of a provider; see model.Provider.
+type Provider interface {
+	Open(ctx context.Context, settings model.Settings, credentials model.Credentials, owner model.Owner) (*model.Session, error)
+}
+
+// Access gives the settings and credentials with which a run opens a provider. It is asked
+// once, and only for providers that the run calls. nil gives none of either.
+type Access func(ctx context.Context, provider string) (model.Settings, model.Credentials, error)
 
 // Phase is a part of a run that ends before the next begins (engine.md 4.2).
 type Phase string

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -23,6 +24,7 @@ type caller struct {
 	resolver  *resolver
 	journal   *journal
 	addresses *addresses
+	sessions  *sessions
 }
 
 // Whether the write right before a call, with nothing in between, has proved the right to
@@ -36,12 +38,12 @@ const (
 var errNodeTimeout = errors.New("node timeout")
 
 // changing is an operation that changes the world.
-type changing func(p Provider, ctx context.Context, r *model.Request) (model.Outputs, error)
+type changing func(p model.Operations, ctx context.Context, r *model.Request) (model.Outputs, error)
 
 // deleting is a delete as a changing operation.
 //
 //nolint:revive // the provider comes first, as in the expression of a method
-func deleting(p Provider, ctx context.Context, r *model.Request) (model.Outputs, error) {
+func deleting(p model.Operations, ctx context.Context, r *model.Request) (model.Outputs, error) {
 	return nil, p.Delete(ctx, r)
 }
 
@@ -49,16 +51,18 @@ func deleting(p Provider, ctx context.Context, r *model.Request) (model.Outputs,
 // provider may wait as well. What comes back can be stored; outputs beside an error are
 // partial.
 func (cl *caller) mutate(ctx context.Context, op string, row *state.Row, proved bool, request *model.Request, call changing) (model.Outputs, error) {
-	provider, err := provider(cl.Provider, row)
+	operations, err := cl.sessions.route(ctx, op, row, request)
 	if err != nil {
 		return nil, failed(err, op, row)
 	}
 	if err := cl.allowed(proved); err != nil {
 		return nil, err
 	}
+	ctx, cancel := cl.sessions.deadline(ctx, op, row)
+	defer cancel()
 	guard := cl.guard(ctx)
-	request.Guard = guard
-	outputs, returned, err := within(ctx, cl.DrainGrace, func(ctx context.Context) (model.Outputs, error) { return call(provider, ctx, request) })
+	request.Guard, request.Progress = guard, cl.progress(ctx, op, row.ID)
+	outputs, returned, err := within(ctx, cl.DrainGrace, func(ctx context.Context) (model.Outputs, error) { return call(operations, ctx, request) })
 	if !returned {
 		cl.ledger.note(func() { cl.ledger.report.Abandoned = append(cl.ledger.report.Abandoned, row.ID) })
 	}
@@ -66,7 +70,7 @@ func (cl *caller) mutate(ctx context.Context, op string, row *state.Row, proved 
 		return nil, lost
 	}
 	if err != nil {
-		err = cl.cutShort(ctx, err, op, row)
+		err = failedCall(ctx, cl.cutShort(ctx, err, op, row), op, row, request)
 	}
 	clean, bad := storableOutputs(outputs)
 	if bad != nil && err == nil {
@@ -74,6 +78,19 @@ func (cl *caller) mutate(ctx context.Context, op string, row *state.Row, proved 
 			"%s %s of '%s' succeeded, but its outputs cannot be recorded: %w", row.Provider, op, row.Type, bad), op, row)
 	}
 	return clean, err
+}
+
+// maxProgress bounds what a provider reports of a call.
+const maxProgress = 512
+
+// progress turns what a provider reports into events, as long as its call lasts.
+func (cl *caller) progress(call context.Context, op, id string) func(string) {
+	return func(message string) {
+		if call.Err() == nil {
+			message = safetext.Clip(cl.Secrets.scrub(message), maxProgress)
+			cl.events.emit(Event{Phase: EventProgress, NodeID: id, Action: op, Detail: map[string]any{"message": message}})
+		}
+	}
 }
 
 // allowed is the gate before a mutation: the fence, with all that the store looks at beside
@@ -117,14 +134,14 @@ func (cl *caller) lostBy(guard *model.Guard, op string, row *state.Row) error {
 // cutShort says why a call failed: by itself, by its time, or because the run ended.
 func (cl *caller) cutShort(ctx context.Context, err error, op string, row *state.Row) error {
 	switch cause := context.Cause(ctx); {
-	case cause == nil:
-		return failed(err, op, row)
+	case cause == nil, errors.As(cause, new(timeoutError)):
+		return err
 	case errors.Is(cause, errNodeTimeout):
-		return failed(model.Errorf(model.ProviderError, model.ClassTransient,
-			"%s %s of '%s' failed: it did not finish within %s, the time of one node: %w", row.Provider, op, row.Type, cl.NodeTimeout, err), op, row)
+		return model.Errorf(model.ProviderError, model.ClassTransient,
+			"%s %s of '%s' failed: it did not finish within %s, the time of one node: %w", row.Provider, op, row.Type, cl.NodeTimeout, err)
 	case errors.Is(cause, errDrained):
-		return failed(model.Errorf(model.InterruptedRunError, model.ClassUnknown,
-			"%s %s of '%s' was cut short %s after the run stopped; its outcome is not known: %w", row.Provider, op, row.Type, cl.DrainGrace, err), op, row)
+		return model.Errorf(model.InterruptedRunError, model.ClassUnknown,
+			"%s %s of '%s' was cut short %s after the run stopped; its outcome is not known: %w", row.Provider, op, row.Type, cl.DrainGrace, err)
 	default:
 		return cause // the lock is lost
 	}
@@ -134,7 +151,7 @@ func (cl *caller) cutShort(ctx context.Context, err error, op string, row *state
 func failed(err error, op string, row *state.Row) error {
 	var typed *model.Error
 	if !errors.As(err, &typed) {
-		typed = model.Errorf(model.ProviderError, model.ClassUnknown, "%s %s of '%s' failed: %w", row.Provider, op, row.Type, err)
+		typed = model.Errorf(model.ProviderError, model.ClassOf(err), "%s %s of '%s' failed: %w", row.Provider, op, row.Type, err)
 	}
 	e := *typed
 	if e.NodeID == "" {
@@ -147,14 +164,6 @@ func failed(err error, op string, row *state.Row) error {
 		e.ResourceType = row.Type
 	}
 	return &e
-}
-
-func provider(find func(string) (Provider, bool), row *state.Row) (Provider, error) {
-	p, ok := find(row.Provider)
-	if !ok {
-		return nil, model.Errorf(model.ProviderError, model.ClassUser, "no provider registered for '%s'", row.Provider)
-	}
-	return p, nil
 }
 
 // within makes a call that may neither hang nor panic: once ctx has ended, the call has

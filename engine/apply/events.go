@@ -9,7 +9,7 @@ import (
 type Event struct {
 	RunID string // the holder of the lock
 	At    time.Time
-	// Phase is run_start, run_finish, node_start, node_finish, node_fail, rollback_start,
+	// Phase is run_start, run_finish, node_start, node_progress, node_finish, node_fail, rollback_start,
 	// rollback_node, rollback_skipped, late_write, lease_acquire, lease_renew, lease_lost or
 	// lease_release (a failed one).
 	Phase  string
@@ -21,6 +21,9 @@ type Event struct {
 // EventLate is the phase of an event about a call that may have come after the loss of the
 // lock.
 const EventLate = "late_write"
+
+// EventProgress is the phase of an event whose "message" says what a call is waiting for.
+const EventProgress = "node_progress"
 
 // emitter hands the events of a run to its sink, one at a time and without secrets.
 type emitter struct {

@@ -26,6 +26,23 @@ import (
 
 const partition = "p"
 
+var owner = model.Owner{Installation: "here", Namespace: "ns", Partition: partition}
+
+// served is the provider "test", with the same operations for all its types.
+type served struct{ model.Operations }
+
+func (s served) Open(context.Context, model.Settings, model.Credentials, model.Owner) (*model.Session, error) {
+	session := &model.Session{Types: map[string]model.Operations{}}
+	for _, t := range applytest.Schema().Types {
+		session.Types[t.Name] = s.Operations
+	}
+	return session, nil
+}
+
+func serving(operations model.Operations) func(string) (apply.Provider, bool) {
+	return func(name string) (apply.Provider, bool) { return served{operations}, name == "test" }
+}
+
 func schemas(t rapid.TB) *model.Schemas {
 	t.Helper()
 	s, err := model.NewSchemas(applytest.Schema())
@@ -115,7 +132,7 @@ func (h *handle) lose() {
 type bench struct {
 	rapid.TB
 	world    *world
-	provider apply.Provider // the world, or something around it
+	provider model.Operations // the world, or something around it
 	store    *memory.Store
 	writer   state.Writer // the store, or something around it
 	epoch    int64
@@ -185,11 +202,11 @@ func (b *bench) run(ctx context.Context, p *plan.Plan) (*apply.Report, error) {
 	b.events = nil
 	provider := b.provider
 	if b.watched {
-		provider = &witness{Provider: provider, b: b, recorded: p.Snapshot}
+		provider = &witness{Operations: provider, b: b, recorded: p.Snapshot}
 	}
 	r := &apply.Run{
-		Provider: func(name string) (apply.Provider, bool) { return provider, name == "test" },
-		Schemas:  schemas(b), Store: b.writer, Partition: partition, Lease: b.handle, Owner: "ns/uid",
+		Provider: serving(provider),
+		Schemas:  schemas(b), Store: b.writer, Partition: partition, Lease: b.handle, Owner: owner,
 		Parallelism: 4, NodeTimeout: time.Minute, DrainGrace: 10 * time.Second,
 		Now: func() time.Time { return time.Unix(1_900_000_000, 0).UTC() },
 		NewID: func() string {

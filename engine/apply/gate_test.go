@@ -17,7 +17,7 @@ import (
 // trace is what a run asks of its store and of its provider, in order.
 type trace struct {
 	state.Writer
-	apply.Provider
+	model.Operations
 	steps []string
 	// refuse is what the store says to the gate from the n-th on, counted from 1; 0 = never.
 	refuse  error
@@ -56,17 +56,17 @@ func (t *trace) gate() error {
 
 func (t *trace) Create(ctx context.Context, r *model.Request) (model.Outputs, error) {
 	t.steps = append(t.steps, "call create "+r.Node.Name)
-	return t.Provider.Create(ctx, r)
+	return t.Operations.Create(ctx, r)
 }
 
 func (t *trace) Update(ctx context.Context, r *model.Request) (model.Outputs, error) {
 	t.steps = append(t.steps, "call update "+r.Node.Name)
-	return t.Provider.Update(ctx, r)
+	return t.Operations.Update(ctx, r)
 }
 
 func (t *trace) Delete(ctx context.Context, r *model.Request) error {
 	t.steps = append(t.steps, "call delete "+r.Node.Name)
-	return t.Provider.Delete(ctx, r)
+	return t.Operations.Delete(ctx, r)
 }
 
 // ungated are the calls that nothing stands right before which proves the right to them.
@@ -112,7 +112,7 @@ var gated = []struct {
 func traced(t *testing.T, from, to []ir.Node, broken, onFailure string, refuse error, at int) (*trace, *apply.Report, error) {
 	b := newBench(t)
 	b.mustApply(from)
-	tr := &trace{Writer: b.store, Provider: b.world, refuse: refuse, from: at}
+	tr := &trace{Writer: b.store, Operations: b.world, refuse: refuse, from: at}
 	b.writer, b.provider, b.onFailure = tr, tr, onFailure
 	b.adjust = func(r *apply.Run) { r.Parallelism = 1 }
 	if broken != "" {

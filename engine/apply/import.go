@@ -24,7 +24,8 @@ type Import struct {
 	Schemas     *model.Schemas
 	Compilation *ir.Compilation
 	Graph       *graph.Graph // of Compilation
-	Owner       string
+	Owner       model.Owner
+	Access      Access
 	NodeTimeout time.Duration // of one read
 	DrainGrace  time.Duration // for a read that was told to stop
 	NewID       func() string
@@ -32,6 +33,8 @@ type Import struct {
 	Record      *Record // nil = a dry run, which only answers (RF-15)
 	Force       bool    // also what is recorded already
 	AllowDrift  bool    // also what is not as the config says; the next plan updates it
+
+	sessions *sessions // while it runs
 }
 
 // ImportRequest names one node, and what finds its resource where the inputs do not.
@@ -106,6 +109,10 @@ func (m *Import) Run(ctx context.Context, s *state.Snapshot, requests []ImportRe
 
 // run is Run with secrets that remember what they tell.
 func (m *Import) run(ctx context.Context, s *state.Snapshot, requests []ImportRequest) (*ImportReport, error) {
+	m.sessions = &sessions{
+		find: m.Provider, access: m.Access, owner: m.Owner, schemas: m.Schemas, secrets: m.Secrets, timeout: m.NodeTimeout, grace: m.DrainGrace,
+	}
+	defer m.sessions.close()
 	x := &importing{Import: m, ctx: ctx, snapshot: s, secrecy: plan.NewSecrecy(m.Schemas, m.Compilation.Document, s), values: m.Secrets.recorded(ctx, s), made: map[string]map[string]any{}, rows: maps.Clone(s.Rows)}
 	before := x.values.Output
 	x.values.Output = func(ref model.Reference) (any, bool) {
@@ -274,12 +281,12 @@ func (x *importing) row(n *ir.Node) *state.Row {
 // recorded it.
 func (x *importing) look(row *state.Row, inputs map[string]any, node *ImportedNode) (model.Observed, bool, error) {
 	request := &model.Request{
-		Node: model.NodeOf(row.ID), Owner: x.Owner, Inputs: inputs, Source: x.source(),
+		Node: model.NodeOf(row.ID), Inputs: inputs, Source: x.source(),
 	}
 	if node.ExternalID != nil {
 		request.Prior = &model.Prior{Outputs: map[string]any{*node.IdentityField: *node.ExternalID}, Inputs: inputs}
 	}
-	live, found, err := reader{find: x.Provider, timeout: x.NodeTimeout, grace: x.DrainGrace}.read(x.ctx, row, request)
+	live, found, err := x.sessions.read(x.ctx, row, request)
 	if found && node.ExternalID != nil {
 		if _, reported := live[*node.IdentityField]; !reported {
 			live[*node.IdentityField] = *node.ExternalID

@@ -3,7 +3,6 @@ package apply
 import (
 	"context"
 	"errors"
-	"maps"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
@@ -185,9 +184,8 @@ func (t *task) updateWith(ctx context.Context, c *plan.Change, inputs map[string
 		return err
 	}
 	request := t.caller.request(row, inputs, c.Prior)
-	outputs, err := t.caller.mutate(ctx, "update", row, writtenAhead, request, Provider.Update)
-	merged := maps.Clone(before)
-	maps.Copy(merged, outputs)
+	outputs, err := t.caller.mutate(ctx, "update", row, writtenAhead, request, model.Operations.Update)
+	merged := overlaid(before, outputs)
 	if err != nil {
 		return t.notUpdated(ctx, err, c.Prior, merged)
 	}
@@ -201,7 +199,7 @@ func (t *task) updateWith(ctx context.Context, c *plan.Change, inputs map[string
 func (t *task) notUpdated(ctx context.Context, failure error, prior *state.Row, outputs map[string]any) error {
 	row := *prior
 	row.Outputs = outputs
-	if ctx.Err() != nil {
+	if outcomeUnknown(ctx, failure) {
 		row.InputHash = ""
 	}
 	return t.journal.alongside(failure, state.Batch{PutRows: []*state.Row{&row}})

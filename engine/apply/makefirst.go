@@ -23,7 +23,7 @@ func (t *task) replaceFirst(ctx context.Context, c *plan.Change, inputs map[stri
 		err = t.journal.ahead(state.Batch{PutRows: []*state.Row{row}, PutPending: []*state.PendingDestroy{firstEntry(c.Prior)}})
 	}
 	if err == nil {
-		err = t.caller.make(ctx, row, inputs, nil, writtenAhead)
+		err = t.caller.makeBeside(ctx, row, inputs, nil, c.Prior)
 	}
 	return t.doneFirst(row, err, c.Prior, c.Prior, c.Desired)
 }
@@ -52,7 +52,7 @@ func (t *task) finishFirst(ctx context.Context, c *plan.Change, inputs map[strin
 	}
 	err := t.journal.writeAhead(row, primary)
 	if err == nil {
-		err = t.caller.make(ctx, row, inputs, primary, writtenAhead)
+		err = t.caller.makeBeside(ctx, row, inputs, primary, t.journal.doomed(old))
 	}
 	// A clean-up of an earlier run may have got to the old half: if this is undone, that is
 	// looked at again rather than trusted.

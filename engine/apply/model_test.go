@@ -46,7 +46,7 @@ func (m *crashModel) without(x *mutant) *crashModel {
 		r.Store = mutantStore{store, x}
 		r.Provider = func(name string) (apply.Provider, bool) {
 			p, ok := find(name)
-			return mutantProvider{p, x}, ok
+			return served{mutantProvider{p.(served).Operations, x}}, ok
 		}
 	}
 	return m
@@ -142,7 +142,7 @@ func (m *crashModel) meets(h applytest.History) {
 // witness demands of every create that it is written ahead, and that one over a row which
 // is still being created repeats the attempt that the row records.
 type witness struct {
-	apply.Provider
+	model.Operations
 	b        *bench
 	recorded *state.Snapshot // before the run
 	deleted  sync.Map        // ids of nodes for which the run called delete
@@ -158,12 +158,12 @@ func (w *witness) Create(ctx context.Context, r *model.Request) (model.Outputs, 
 	if left != nil && left.Status == state.StatusCreating && left.InputHash != "" && !deleted && left.Attempt != r.Attempt {
 		w.b.Errorf("%s is created as attempt %s while attempt %s may have made it", r.Node.ID, r.Attempt, left.Attempt)
 	}
-	return w.Provider.Create(ctx, r)
+	return w.Operations.Create(ctx, r)
 }
 
 func (w *witness) Delete(ctx context.Context, r *model.Request) error {
 	w.deleted.Store(r.Node.ID, true)
-	return w.Provider.Delete(ctx, r)
+	return w.Operations.Delete(ctx, r)
 }
 
 // drawHistory draws a history from a property's source.

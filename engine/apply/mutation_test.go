@@ -7,7 +7,6 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/apply/applytest"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -55,7 +54,7 @@ func (s mutantStore) Commit(ctx context.Context, p string, f model.Fence, batch 
 }
 
 type mutantProvider struct {
-	apply.Provider
+	model.Operations
 	m *mutant
 }
 
@@ -63,7 +62,7 @@ func (p mutantProvider) Create(ctx context.Context, r *model.Request) (model.Out
 	if p.m.request != nil {
 		p.m.request(r)
 	}
-	return p.Provider.Create(ctx, r)
+	return p.Operations.Create(ctx, r)
 }
 
 func writtenAhead(r *state.Row) bool { return r.Status == state.StatusCreating }

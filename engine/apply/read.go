@@ -3,23 +3,15 @@ package apply
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/resolve"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// reader asks providers what exists.
-type reader struct {
-	find    func(name string) (Provider, bool)
-	timeout time.Duration // of one read
-	grace   time.Duration // for a read that was told to stop
-}
-
 // read is what a provider finds, as Values; false = there is nothing.
-func (r reader) read(ctx context.Context, row *state.Row, request *model.Request) (model.Observed, bool, error) {
-	p, err := provider(r.find, row)
+func (s *sessions) read(ctx context.Context, row *state.Row, request *model.Request) (model.Observed, bool, error) {
+	p, err := s.route(ctx, "read", row, request)
 	if err != nil {
 		return nil, false, failed(err, "read", row)
 	}
@@ -27,18 +19,20 @@ func (r reader) read(ctx context.Context, row *state.Row, request *model.Request
 		live  model.Observed
 		found bool
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, r.timeout, errNodeTimeout)
+	ctx, cancel := context.WithTimeoutCause(ctx, s.timeout, errNodeTimeout)
 	defer cancel()
-	got, _, err := within(ctx, r.grace, func(ctx context.Context) (reading, error) {
+	ctx, done := s.deadline(ctx, "read", row)
+	defer done()
+	got, _, err := within(ctx, s.grace, func(ctx context.Context) (reading, error) {
 		live, found, err := p.Read(ctx, request)
 		return reading{live, found}, err
 	})
 	if err != nil {
 		if errors.Is(context.Cause(ctx), errNodeTimeout) {
 			err = model.Errorf(model.ProviderError, model.ClassTransient,
-				"%s read of '%s' failed: it did not finish within %s: %w", row.Provider, row.Type, r.timeout, err)
+				"%s read of '%s' failed: it did not finish within %s: %w", row.Provider, row.Type, s.timeout, err)
 		}
-		return nil, false, failed(err, "read", row)
+		return nil, false, failedCall(ctx, err, "read", row, request)
 	}
 	if !got.found {
 		return nil, false, nil

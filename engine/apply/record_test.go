@@ -153,7 +153,7 @@ func TestRefreshWithoutItsLock(t *testing.T) {
 // finder is a world of things that exist and were made by nobody, by id or, for what is
 // found by its name, by key. Nothing but a read may be called.
 type finder struct {
-	apply.Provider
+	model.Operations
 	found map[string]model.Observed
 }
 
@@ -182,7 +182,7 @@ func (b *bench) importing(nodes []ir.Node, found map[string]model.Observed) *app
 	}
 	ids := 0
 	return &apply.Import{
-		Provider: func(string) (apply.Provider, bool) { return finder{found: found}, true }, Schemas: schemas(b), Compilation: c, Graph: g,
+		Provider: serving(finder{found: found}), Schemas: schemas(b), Compilation: c, Graph: g, Owner: owner,
 		NodeTimeout: time.Minute, DrainGrace: time.Second, NewID: func() string { ids++; return "import-" + string(rune('0'+ids)) },
 	}
 }

@@ -21,7 +21,8 @@ import (
 type Refresh struct {
 	Provider    func(name string) (Provider, bool)
 	Schemas     *model.Schemas
-	Owner       string
+	Owner       model.Owner
+	Access      Access
 	Source      fs.FS // model.Request.Source of every read; may be nil
 	Parallelism int
 	NodeTimeout time.Duration // of one read
@@ -30,6 +31,8 @@ type Refresh struct {
 	Record      *Record // nil = what is found is only reported
 	// Prune forgets rows whose resource is gone; it does nothing without Record (RF-8).
 	Prune bool
+
+	sessions *sessions // while it runs
 }
 
 // Verdicts of a refresh (RF-2).
@@ -83,6 +86,10 @@ func (r *Refresh) Run(ctx context.Context, s *state.Snapshot) (*Drift, error) {
 
 // run is Run with secrets that remember what they tell.
 func (r *Refresh) run(ctx context.Context, g *graph.Graph, s *state.Snapshot) (*Drift, error) {
+	r.sessions = &sessions{
+		find: r.Provider, access: r.Access, owner: r.Owner, schemas: r.Schemas, secrets: r.Secrets, timeout: r.NodeTimeout, grace: r.DrainGrace,
+	}
+	defer r.sessions.close()
 	seal := r.sealer(ctx, s)
 	var mu sync.Mutex
 	drift := &Drift{Nodes: []NodeDrift{}}
@@ -152,9 +159,8 @@ func (r *Refresh) node(ctx context.Context, s *state.Snapshot, row *state.Row, s
 
 // read asks the provider, within the time of a node.
 func (r *Refresh) read(ctx context.Context, row *state.Row, inputs, outputs map[string]any) (model.Observed, bool, error) {
-	reader := reader{find: r.Provider, timeout: r.NodeTimeout, grace: r.DrainGrace}
-	return reader.read(ctx, row, &model.Request{
-		Node: model.NodeOf(row.ID), Owner: r.Owner, Attempt: row.Attempt, Inputs: inputs, Source: r.Source,
+	return r.sessions.read(ctx, row, &model.Request{
+		Node: model.NodeOf(row.ID), Attempt: row.Attempt, Inputs: inputs, Source: r.Source,
 		Prior: &model.Prior{Outputs: model.Clone(outputs).(map[string]any), Inputs: inputs},
 	})
 }

@@ -21,7 +21,7 @@ func (b *bench) refresh(ctx context.Context) (*apply.Drift, error) {
 
 func (b *bench) refresher() *apply.Refresh {
 	return &apply.Refresh{
-		Provider: func(string) (apply.Provider, bool) { return b.world, true }, Schemas: schemas(b),
+		Provider: serving(b.world), Schemas: schemas(b), Owner: owner,
 		Parallelism: 2, NodeTimeout: time.Minute, DrainGrace: time.Second,
 	}
 }

@@ -56,7 +56,7 @@ func (t *task) delete(ctx context.Context, c *plan.Change) error {
 		proved = writtenAhead
 	}
 	if err := t.caller.destroy(ctx, row, proved); err != nil {
-		if ctx.Err() != nil {
+		if outcomeUnknown(ctx, err) {
 			return err // cut short: the mark stays, for nobody knows
 		}
 		return t.journal.alongside(err, state.Batch{PutRows: []*state.Row{row}})

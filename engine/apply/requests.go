@@ -2,6 +2,7 @@ package apply
 
 import (
 	"context"
+	"maps"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -11,26 +12,49 @@ import (
 // right before. left is what an earlier try of this very create recorded. Outputs beside an
 // error stay on the row.
 func (cl *caller) make(ctx context.Context, row *state.Row, inputs map[string]any, left *state.Row, proved bool) error {
+	return cl.makeOr(ctx, row, inputs, left, proved, state.Batch{DeleteRows: []string{row.ID}})
+}
+
+// makeBeside is make for the new half of a create-first replace. If nothing is made, old is
+// the row of the node again.
+func (cl *caller) makeBeside(ctx context.Context, row *state.Row, inputs map[string]any, left, old *state.Row) error {
+	return cl.makeOr(ctx, row, inputs, left, writtenAhead, state.Batch{PutRows: []*state.Row{old}, DeletePending: []string{row.ID}})
+}
+
+// makeOr writes withdrawal if the create made nothing, because the object is somebody else's
+// (providers.md 1.7, rule 3).
+func (cl *caller) makeOr(ctx context.Context, row *state.Row, inputs map[string]any, left *state.Row, proved bool, withdrawal state.Batch) error {
 	cl.ledger.note(func() { cl.ledger.tried[row.ID] = true })
 	request := cl.request(row, inputs, left)
 	request.Attempt = row.Attempt // a row of an older release may have none
-	outputs, err := cl.mutate(ctx, "create", row, proved, request, Provider.Create)
-	if err != nil {
-		if len(outputs) > 0 {
-			row.Outputs = outputs
-			return cl.journal.alongside(err, state.Batch{PutRows: []*state.Row{row}})
-		}
+	outputs, err := cl.mutate(ctx, "create", row, proved, request, model.Operations.Create)
+	fault := model.FaultOf(err)
+	switch {
+	case err == nil:
+		row.Outputs = outputs
+		return nil
+	case len(outputs) > 0:
+		row.Outputs = overlaid(outputsOf(row), outputs) // an earlier try may have got further
+		return cl.journal.alongside(err, state.Batch{PutRows: []*state.Row{row}})
+	case fault == nil || fault.Kind != model.FaultAlreadyExists:
+		return err
+	case outputs == nil: // there were some, which cannot be stored
 		return err
 	}
-	row.Outputs = outputs
-	return nil
+	cl.ledger.note(func() {
+		delete(cl.ledger.tried, row.ID)
+		if len(row.Outputs) > 0 {
+			cl.ledger.report.orphan(row.ID, "what an earlier run recorded of it is forgotten: its provider says that the object is somebody else's")
+		}
+	})
+	return cl.journal.alongside(hinted(err, "nothing was made; import the object that exists, or choose another name"), withdrawal)
 }
 
 // request is the argument of a call; recorded is nil for a node without a row. Recorded
 // outputs that do not open are absent: what the call cannot do without was looked at before.
 func (cl *caller) request(row *state.Row, inputs map[string]any, recorded *state.Row) *model.Request {
 	schema := cl.Schemas.Type(row.Type)
-	r := &model.Request{Node: model.NodeOf(row.ID), Owner: cl.Owner, Attempt: row.Attempt, Inputs: schema.Coerce(inputs), Source: cl.Source}
+	r := &model.Request{Node: model.NodeOf(row.ID), Attempt: row.Attempt, Inputs: schema.Coerce(inputs), Source: cl.Source}
 	if recorded != nil {
 		outputs, _ := cl.Secrets.opened(recorded)
 		r.Attempt = recorded.Attempt
@@ -43,7 +67,7 @@ func (cl *caller) request(row *state.Row, inputs map[string]any, recorded *state
 func (cl *caller) madeRequest(row *state.Row, made, inputs map[string]any) *model.Request {
 	schema := cl.Schemas.Type(row.Type)
 	return &model.Request{
-		Node: model.NodeOf(row.ID), Owner: cl.Owner, Attempt: row.Attempt, Inputs: schema.Coerce(made), Source: cl.Source,
+		Node: model.NodeOf(row.ID), Attempt: row.Attempt, Inputs: schema.Coerce(made), Source: cl.Source,
 		Prior: &model.Prior{Outputs: model.Clone(outputsOf(row)).(map[string]any), Inputs: schema.Coerce(model.Clone(inputs).(map[string]any))},
 	}
 }
@@ -92,4 +116,11 @@ func (cl *caller) deletable(row *state.Row) error {
 		return failed(err, "delete", row)
 	}
 	return nil
+}
+
+// overlaid is a copy of recorded outputs with those of a call laid over them.
+func overlaid(recorded, outputs map[string]any) map[string]any {
+	merged := maps.Clone(recorded)
+	maps.Copy(merged, outputs)
+	return merged
 }

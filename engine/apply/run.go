@@ -22,9 +22,10 @@ type Run struct {
 	Store       state.Writer
 	Partition   string
 	Lease       lease.Handle
-	Owner       string // model.Request.Owner of every call
-	Source      fs.FS  // model.Request.Source of every call; may be nil
-	Parallelism int    // nodes that are with a provider at once
+	Owner       model.Owner
+	Access      Access
+	Source      fs.FS // model.Request.Source of every call; may be nil
+	Parallelism int   // nodes that are with a provider at once
 	// NodeTimeout bounds the work of one node (EX-3).
 	NodeTimeout time.Duration
 	// Backoff is how long to wait before a state write that found no store is tried again,
@@ -62,6 +63,7 @@ var ErrHandOver = errors.New("the run is handed over")
 func (r *Run) Apply(ctx context.Context, p *plan.Plan) (*Report, error) {
 	x := r.begin(ctx, p)
 	defer x.control.end()
+	defer x.sessions.close()
 	actionable := 0
 	for i := range p.Changes {
 		if p.Changes[i].Actionable() {
@@ -95,6 +97,7 @@ type parts struct {
 	resolver  *resolver
 	journal   *journal
 	addresses *addresses
+	sessions  *sessions
 	caller    *caller
 }
 
@@ -119,8 +122,12 @@ func newExecution(r *Run, p *plan.Plan) *execution {
 	x.resolver = newResolver(r, p, x.control)
 	x.journal = &journal{Run: r, plan: p, control: x.control, resolver: x.resolver, scope: scope(p), written: map[string]*state.Row{}}
 	x.addresses = &addresses{schemas: r.Schemas, owners: map[string]string{}}
+	x.sessions = &sessions{
+		find: r.Provider, access: r.Access, owner: r.Owner, schemas: r.Schemas, secrets: r.Secrets, timeout: r.NodeTimeout, grace: r.DrainGrace,
+	}
 	x.caller = &caller{
-		Run: r, plan: p, events: x.events, control: x.control, ledger: x.ledger, resolver: x.resolver, journal: x.journal, addresses: x.addresses,
+		Run: r, plan: p, events: x.events, control: x.control, ledger: x.ledger, resolver: x.resolver,
+		journal: x.journal, addresses: x.addresses, sessions: x.sessions,
 	}
 	return x
 }
@@ -146,6 +153,9 @@ func (r *Run) listening() *Run {
 // phases runs one phase after the other, each only if all before it succeeded (EX-1).
 // Only what the first two did can be undone.
 func (x *execution) phases(ctx context.Context) error {
+	if err := x.openProviders(); err != nil {
+		return err
+	}
 	for _, phase := range []func(context.Context) error{x.earlyPhase, x.changePhase} {
 		if err := phase(ctx); err != nil {
 			return x.ledger.orphaned(newSaga(x.parts).rollback(ctx, err))
@@ -153,6 +163,23 @@ func (x *execution) phases(ctx context.Context) error {
 	}
 	for _, phase := range []func(context.Context) error{x.cleanupPhase, x.deletePhase, x.outputPhase} {
 		if err := phase(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// openProviders opens every provider that the plan calls, so that wrong settings or missing
+// credentials end the run before it has changed anything. If the run is stopped meanwhile, its
+// first phase says why.
+func (x *execution) openProviders() error {
+	for i := range x.plan.Changes {
+		c := &x.plan.Changes[i]
+		schema := x.Schemas.Type(model.TypeOf(c.NodeID))
+		if !c.Actionable() || schema == nil || c.Action == plan.Delete && schema.Kind == model.KindData {
+			continue
+		}
+		if _, err := x.sessions.get(x.control.stopped, schema.Provider); err != nil && x.control.stopped.Err() == nil {
 			return err
 		}
 	}

@@ -471,7 +471,7 @@ func TestRequests(t *testing.T) {
 	}
 	b.mustApply([]ir.Node{thing("a", "k", "2"), thing("b", "k2", ref("a", "sum"))})
 	update := seen["update a"]
-	if update.Owner != "ns/uid" || update.Node.Stack != "s" || update.Inputs["value"] != "2" || update.Prior.Inputs["value"] != "1" || update.Prior.Outputs["id"] != "id-1" {
+	if update.Owner != owner || update.Node.Stack != "s" || update.Inputs["value"] != "2" || update.Prior.Inputs["value"] != "1" || update.Prior.Outputs["id"] != "id-1" {
 		t.Errorf("update of a: %+v, prior %+v", update, update.Prior)
 	}
 	// The old half is rebuilt from what was recorded, not from what a gives now.

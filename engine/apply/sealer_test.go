@@ -104,7 +104,7 @@ func TestLaterTellings(t *testing.T) {
 		return node("s:test.Named:"+name, map[string]any{"key": key, "value": value})
 	}
 	m := b.importing([]ir.Node{named("m", "sentinel-2", "1"), named("n", "name", secretRef("two"))}, nil)
-	m.Provider = func(string) (apply.Provider, bool) { return quoting{}, true }
+	m.Provider = serving(quoting{})
 	m.Secrets = known
 	report, err := m.Run(t.Context(), b.snapshot(), []apply.ImportRequest{{NodeID: "s:test.Named:m"}, {NodeID: "s:test.Named:n"}})
 	if err != nil || len(report.Nodes) != 2 {
@@ -116,7 +116,7 @@ func TestLaterTellings(t *testing.T) {
 }
 
 // quoting reads nothing, and says what it was asked for.
-type quoting struct{ apply.Provider }
+type quoting struct{ model.Operations }
 
 func (quoting) Read(_ context.Context, r *model.Request) (model.Observed, bool, error) {
 	return nil, false, fmt.Errorf("there is no %v", r.Inputs["key"])

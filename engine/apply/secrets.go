@@ -206,6 +206,13 @@ func (s Secrets) cleanError(e *model.Error) (changed bool, clean *model.Error) {
 	out := *e
 	out.Message, out.Hint, out.Note = s.scrub(e.Message), s.scrub(e.Hint), s.scrub(e.Note)
 	changed = out.Message != e.Message || out.Hint != e.Hint || out.Note != e.Note
+	if e.Fault != nil {
+		fault := *e.Fault
+		for _, text := range []*string{&fault.Message, &fault.Code, &fault.RequestID, &fault.Region, &fault.Account} {
+			*text = s.scrub(*text)
+		}
+		out.Fault, changed = &fault, changed || fault != *e.Fault
+	}
 	if e.Cause != nil {
 		changes, cause := s.clean(e.Cause)
 		out.Cause, changed = cause, changed || changes

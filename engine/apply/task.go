@@ -2,6 +2,7 @@ package apply
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/atlantide-org/atlantide-operator/engine/graph"
@@ -60,7 +61,9 @@ func (t *task) timed(c *plan.Change, work func(ctx context.Context, c *plan.Chan
 		e.NodeID = c.NodeID
 	}
 	t.ledger.note(func() { t.ledger.failures = append(t.ledger.failures, &e) })
-	t.events.emit(Event{Phase: "node_fail", NodeID: c.NodeID, Action: string(c.Action), Detail: map[string]any{"error": e.Error()}})
+	detail := map[string]any{"error": e.Error()}
+	maps.Copy(detail, e.Fault.Details())
+	t.events.emit(Event{Phase: "node_fail", NodeID: c.NodeID, Action: string(c.Action), Detail: detail})
 	return &e
 }
 

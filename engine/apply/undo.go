@@ -67,7 +67,7 @@ func (s *saga) undo(ctx context.Context, u undo) error {
 // deleted, and not because the call was cut short, is there and known.
 func (s *saga) undoCreate(ctx context.Context, u undo, proved bool) error {
 	if err := s.unmake(ctx, u, proved); err != nil {
-		if ctx.Err() != nil {
+		if outcomeUnknown(ctx, err) {
 			return err
 		}
 		row := *u.made
@@ -107,8 +107,13 @@ func (s *saga) undoUpdate(ctx context.Context, u undo, proved bool) error {
 		return err
 	}
 	request := s.caller.madeRequest(u.made, inputs, s.madeWith(u))
-	if _, err := s.caller.mutate(ctx, "update", u.made, proved, request, Provider.Update); err != nil {
-		return err
+	if outputs, err := s.caller.mutate(ctx, "update", u.made, proved, request, model.Operations.Update); err != nil {
+		if len(outputs) == 0 {
+			return err
+		}
+		row := *u.made
+		row.InputHash, row.Outputs = "", overlaid(outputsOf(u.made), outputs)
+		return s.journal.alongside(err, state.Batch{PutRows: []*state.Row{&row}})
 	}
 	row := *u.prior
 	if s.rotated(u.prior) {

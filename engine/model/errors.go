@@ -78,6 +78,7 @@ type Error struct {
 	// The node, operation (create, read, update, delete, rollback) and type of a
 	// failed provider call.
 	NodeID, Op, ResourceType string
+	Fault                    *Fault // what its API answered, if it has one
 
 	// Nodes are those whose declarations an error found after evaluation concerns, the
 	// one to be mended first.
@@ -93,7 +94,7 @@ type Error struct {
 // Errorf makes an Error whose message is formatted; %w keeps the cause.
 func Errorf(kind Kind, class Class, format string, args ...any) *Error {
 	wrapped := fmt.Errorf(format, args...)
-	return &Error{Kind: kind, Class: class, Message: wrapped.Error(), Cause: errors.Unwrap(wrapped)}
+	return &Error{Kind: kind, Class: class, Message: wrapped.Error(), Cause: errors.Unwrap(wrapped), Fault: FaultOf(wrapped)}
 }
 
 // ErrEvaluationMemory is in the chain of the error of an evaluation that would have gone on
@@ -140,10 +141,14 @@ func IsKind(err error, kind Kind) bool {
 	return false
 }
 
-// ClassOf is the class of the first Error in err's chain; ClassUnknown without one.
+// ClassOf is the class of the first Error in err's chain, else that of its Fault, else
+// ClassUnknown.
 func ClassOf(err error) Class {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Class
+	}
+	if f := FaultOf(err); f != nil {
+		return f.Kind.Class()
 	}
 	return ClassUnknown
 }

@@ -1,94 +1,62 @@
 package model
 
-import (
-	"context"
-	"io/fs"
-)
+import "context"
 
-// Node is what a provider is told of the node it works for.
-type Node struct {
-	ID    string // "{stack}:{type}:{name}"
-	Stack string
-	Type  string // "local.File"
-	Name  string // local name, component prefixes included
-}
-
-// NodeOf takes a node id apart.
-func NodeOf(id string) Node {
-	return Node{ID: id, Stack: StackOf(id), Type: TypeOf(id), Name: LocalName(id)}
-}
-
-// Request is the argument of every provider operation (providers.md 1.16).
-type Request struct {
-	Node Node
-	// Owner is who the resource belongs to, in a form that is unique among all
-	// owners a provider instance may serve: "{namespace}/{Stack UID}" in the
-	// operator, "" at the command line.
-	Owner string
-	// Attempt identifies one try to create. It is stored on the write-ahead row
-	// before the call and repeated when that row is created again, so that a
-	// provider can find what an interrupted try left behind. The row keeps it, and
-	// every later call carries it: where Prior.Outputs name something that is gone,
-	// a try that died may have made it anew under the same attempt.
-	Attempt string
-	// Inputs are the fields of the type, defaults and nulls present. In a provider
-	// call every handle is resolved; in Validate markers may be left.
-	Inputs map[string]any
-	// Prior is what was recorded at the last write, nil before the first.
-	Prior *Prior
-	// Source is the tree of files that came with the config; nil when there is none, as
-	// in a destroy, which works from state alone.
-	Source fs.FS
-	// Guard is asked right before whatever changes the world; see Operations. Every create,
-	// update and delete of a run has one, a read and Validate have none.
-	Guard *Guard
-}
-
-// Operations are what a provider does for one node. One instance serves concurrent calls
-// for independent nodes. Errors are *Error of kind ProviderError; a plain error is
-// wrapped by the engine.
-//
-// Create, Update and Delete change the world through r.Guard.Do alone, one effect at a time:
-// a rename, a removal, a folder, each HTTP request and each try of it. Between the guard and
-// the effect nothing waits. A wait, for a lock, a quota or another call, ends with ctx, and
-// r.Guard.Check comes after it. The error of the guard is returned as it is, and nothing is
-// tidied up after it: what lies there may be somebody else's by then. An operation that has
-// no effect calls Check once, which says so. What a stop between the guard and the effect
-// lets through all the same is named in the run's report.
-type Operations interface {
-	// Create makes the resource. Outputs beside an error are partial and are kept. It
-	// is called again for whatever is not confirmed: with r.Prior set, an earlier try
-	// or an interrupted delete recorded it, and the resource may be there already.
-	Create(ctx context.Context, r *Request) (Outputs, error)
-	// Read looks the resource up; false = it does not exist. What cannot exist does not: an id
-	// or a name that the other side refuses as impossible is no error, neither here nor in
-	// Delete, or a create that failed for it could never be cleaned up.
-	Read(ctx context.Context, r *Request) (Observed, bool, error)
-	// Update changes the resource in place; the outputs are laid over the recorded ones.
-	Update(ctx context.Context, r *Request) (Outputs, error)
-	// Delete removes the resource; nil when it is already gone.
-	Delete(ctx context.Context, r *Request) error
-}
-
-// Provider is all that the engine asks of a provider beside its schema.
+// Provider is all that the engine asks of a provider beside its schema. One instance serves
+// every run of a process, so it holds no tenant's settings or credentials: a Session does.
 type Provider interface {
-	Operations
 	// Validate looks at all desired nodes of this provider at once, before anything
 	// is locked or called; values may still hold markers. Pure. An error refuses the
 	// plan.
 	Validate(ctx context.Context, nodes []*Request) error
+	// Open prepares the provider for one apply, destroy, refresh or import that needs it; a
+	// plan opens nothing. It may ask who the credentials belong to, and changes nothing. ctx
+	// bounds Open alone, not the session.
+	Open(ctx context.Context, settings Settings, credentials Credentials, owner Owner) (*Session, error)
 }
 
-// Prior is the recorded side of a node.
-type Prior struct {
-	Outputs map[string]any // plaintext
-	Inputs  map[string]any // resolved as far as they can be
+// Session is a provider as one run uses it.
+type Session struct {
+	// Types are the operations by type name ("local.File"). A type that can only be planned
+	// has none.
+	Types map[string]Operations
+	// Accounts are those that the run may reach, by alias; "" is the default one. A resource
+	// chooses by its AliasField. nil = the provider has no accounts.
+	Accounts map[string]Account
+	// Close is called once, when the run ends; may be nil. It must not wait for calls: one that
+	// the run gave up on may still be there (EX-33).
+	Close func()
 }
 
-// Outputs is what a create or update made, as far as it is JSON; unknown keys are
-// stored too (providers.md 1.3).
-type Outputs map[string]any
+// Account is an account of a cloud, and the region of resources that name none.
+type Account struct{ ID, Region string }
 
-// Observed is what a read found: inputs and outputs in one flat map. A key that is
-// missing was not checked.
-type Observed map[string]any
+// The inputs by which a resource says where it lives (providers.md 1.10).
+const (
+	AliasField  = "provider_alias"
+	RegionField = "region"
+)
+
+// Settings are a provider's table of the project file or of the Stack, as JSON values. They
+// hold no secret. nil = the provider's defaults.
+type Settings map[string]any
+
+// Credentials are how a run proves who it is. The zero value grants nothing.
+type Credentials struct {
+	// Ambient allows the identity of the process: its environment, files and metadata service.
+	Ambient bool
+	// Retrieve gives the secret values for an alias, under names that the provider defines; nil =
+	// there are none. It may be called again when they expire. The engine takes every value
+	// that it gave out of the run's errors and events.
+	Retrieve func(ctx context.Context, alias string) (map[string]string, error)
+}
+
+// Owner is who resources belong to (providers.md 1.7).
+type Owner struct {
+	Installation string // the id of an operator, or of a state of the command line
+	Namespace    string // the tenant; "" on the command line
+	Partition    string
+}
+
+// String is "{installation}/{namespace}/{partition}", the value of an ownership tag.
+func (o Owner) String() string { return o.Installation + "/" + o.Namespace + "/" + o.Partition }

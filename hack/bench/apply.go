@@ -15,12 +15,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/engine/state/postgres"
 )
 
-const owner = "bench/bench"
+var owner = model.Owner{Installation: "bench", Partition: "bench"}
 
 // parallelism of every apply that is measured.
 const parallelism = 64

@@ -167,7 +167,7 @@ func (w *world) doApply(ctx context.Context, s step) (outcome, error) {
 		return got, err
 	}
 	res, err := w.engine.Apply(ctx, engine.ApplyRequest{
-		Compilation: compilation, Place: w.place(session), OnFailure: s.onFailure(),
+		Compilation: compilation, Place: w.place(session), Owner: w.owner(), OnFailure: s.onFailure(),
 		Targets: s.Targets, Replace: s.Replace, Report: s.Op == opDeploy, Expect: expect,
 	})
 	if res != nil {
@@ -181,7 +181,7 @@ func (w *world) place(session engine.Secrets) engine.Place {
 }
 
 func (w *world) doDestroy(ctx context.Context, s step) (outcome, error) {
-	res, err := w.engine.Destroy(ctx, engine.DestroyRequest{Place: w.place(nil), Targets: s.Targets})
+	res, err := w.engine.Destroy(ctx, engine.DestroyRequest{Place: w.place(nil), Owner: w.owner(), Targets: s.Targets})
 	var got outcome
 	if res != nil {
 		got.report = res.Report
@@ -199,7 +199,7 @@ func (w *world) doRefresh(ctx context.Context, s step) (outcome, error) {
 		return outcome{}, err
 	}
 	drift, err := w.engine.Refresh(ctx, engine.RefreshRequest{
-		Snapshot: snapshot, Source: w.tree, Place: w.place(session),
+		Snapshot: snapshot, Source: w.tree, Place: w.place(session), Owner: w.owner(),
 		Write: string(s.Write) == "true", Prune: s.Prune,
 	})
 	return outcome{drift: drift}, err
@@ -215,7 +215,7 @@ func (w *world) doImport(ctx context.Context, s step) (outcome, error) {
 		return outcome{}, err
 	}
 	report, err := w.engine.Import(ctx, engine.ImportRequest{
-		Compilation: compilation, Place: w.place(session),
+		Compilation: compilation, Place: w.place(session), Owner: w.owner(),
 		Node: s.Node, ExternalID: s.ExternalID, DryRun: s.DryRun, Force: s.Force, AllowDrift: s.AllowDrift,
 	})
 	return outcome{imported: report}, err

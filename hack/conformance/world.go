@@ -12,6 +12,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -230,4 +231,8 @@ func unsalted(want map[string]any, row any) map[string]any {
 		}
 	}
 	return out
+}
+
+func (w *world) owner() model.Owner {
+	return model.Owner{Installation: "conformance", Partition: w.partition}
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state/postgres"
 	"github.com/atlantide-org/atlantide-operator/providers"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // order is what a process is told to do, on its standard input.
@@ -50,7 +51,9 @@ const (
 
 const namespace = "team-a"
 
-func (o order) owner() string { return namespace + "/" + o.Partition }
+func (o order) owner() model.Owner {
+	return model.Owner{Installation: "test", Namespace: namespace, Partition: o.Partition}
+}
 
 // operate is the whole life of a process with a role: one run, its steps on standard
 // output as they are reached.
@@ -111,13 +114,13 @@ func (o order) onFailure() string {
 
 // engine works on one node at a time, so that the steps of two equal runs are equal.
 func (o order) engine(s *steps, cancel context.CancelCauseFunc) (*engine.Engine, error) {
-	all := []providers.Provider{steppedProvider{local.NewTenants(o.DataRoot, local.Quota{}), s}}
+	all := []providers.Provider{providertest.Serve(steppedProvider{providertest.Flatten(local.NewTenants(o.DataRoot, local.Quota{})), s})}
 	if o.Cloud != "" {
 		c, err := openCloud(o.Cloud)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, steppedProvider{fated{c, o.Fate, cancel}, s})
+		all = append(all, providertest.Serve(steppedProvider{fated{c, o.Fate, cancel}, s}))
 	}
 	registry, err := providers.NewRegistry(all...)
 	if err != nil {
@@ -234,7 +237,7 @@ func describe(b state.Batch) string {
 
 // steppedProvider makes every changing call a step.
 type steppedProvider struct {
-	providers.Provider
+	providertest.Provider
 	steps *steps
 }
 

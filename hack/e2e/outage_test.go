@@ -24,11 +24,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 	"github.com/atlantide-org/atlantide-operator/providers"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // midway does something once, when so many creates were called, and counts them all.
 type midway struct {
-	providers.Provider
+	providertest.Provider
 	at   int
 	then func()
 
@@ -93,11 +94,11 @@ func newOutage(t *testing.T, backoff func(int) (time.Duration, bool)) *outage {
 	}
 	t.Cleanup(func() { _ = store.Close() })
 	o := &outage{T: t, server: server, store: store, partition: uuid.NewString(),
-		work: &midway{Provider: local.NewTenants(t.TempDir(), local.Quota{}), at: fleet / 3, creates: map[string][]string{}}}
+		work: &midway{Provider: providertest.Flatten(local.NewTenants(t.TempDir(), local.Quota{})), at: fleet / 3, creates: map[string][]string{}}}
 	if err := store.EnsurePartition(t.Context(), o.partition, namespace, "fleet"); err != nil {
 		t.Fatal(err)
 	}
-	registry, err := providers.NewRegistry(o.work)
+	registry, err := providers.NewRegistry(providertest.Serve(o.work))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -127,7 +128,7 @@ func (o *outage) apply() (*engine.Result, error) {
 	o.Helper()
 	return o.engine.Apply(o.Context(), engine.ApplyRequest{
 		Compilation: o.compiled(), Place: engine.Place{Partition: o.partition, Store: o.store, Locker: &lease.Stored{Records: o.store, Partition: o.partition, Times: lease.Times{TTL: time.Minute, Renew: 500 * time.Millisecond, Grace: 10 * time.Second}}}, OnFailure: plan.OnFailureRollback,
-		Owner: namespace + "/" + o.partition,
+		Owner: model.Owner{Installation: "test", Namespace: namespace, Partition: o.partition},
 	})
 }
 

@@ -215,7 +215,7 @@ func (s *site) plan(c config, snapshot *state.Snapshot) *plan.Plan {
 // text. A folder without children is listed as "path/".
 func (s *site) files() map[string]string {
 	s.Helper()
-	root := filepath.Join(s.template.DataRoot, filepath.FromSlash(s.template.owner()))
+	root := filepath.Join(s.template.DataRoot, namespace, s.template.Partition)
 	found := map[string]string{}
 	err := filepath.WalkDir(s.template.DataRoot, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {

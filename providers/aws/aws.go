@@ -35,29 +35,9 @@ func (p *Provider) Schema() *model.ProviderSchema { return p.schema }
 // Validate refuses what AWS would refuse although each resource by itself is good.
 func (p *Provider) Validate(_ context.Context, nodes []*model.Request) error { return validate(nodes) }
 
-// Create refuses: see planOnly.
-func (p *Provider) Create(_ context.Context, r *model.Request) (model.Outputs, error) {
-	return nil, cannot("create", r)
-}
-
-// Read refuses: see planOnly. It never says that a resource is absent, which would
-// drop its row.
-func (p *Provider) Read(_ context.Context, r *model.Request) (model.Observed, bool, error) {
-	return nil, false, cannot("read", r)
-}
-
-// Update refuses: see planOnly.
-func (p *Provider) Update(_ context.Context, r *model.Request) (model.Outputs, error) {
-	return nil, cannot("update", r)
-}
-
-// Delete refuses: see planOnly.
-func (p *Provider) Delete(_ context.Context, r *model.Request) error { return cannot("delete", r) }
-
-func cannot(op string, r *model.Request) error {
-	return refuse(r, op, "%s cannot be %s: %s", r.Node.ID, map[string]string{
-		"create": "created", "read": "read", "update": "updated", "delete": "deleted",
-	}[op], planOnly)
+// Open gives a session without operations: see planOnly.
+func (p *Provider) Open(context.Context, model.Settings, model.Credentials, model.Owner) (*model.Session, error) {
+	return &model.Session{}, nil
 }
 
 // refuse is an error that the config's author can mend.

@@ -55,20 +55,6 @@ func TestValidate(t *testing.T) {
 	}
 }
 
-// Nothing may look done, and nothing absent: the engine would record it.
-func TestOperationsRefuse(t *testing.T) {
-	ctx, p, r := context.Background(), aws.New(), node("s:aws.Vpc:v", nil)
-	ops := map[string]func() error{
-		"created": func() error { _, err := p.Create(ctx, r); return err },
-		"read":    func() error { _, _, err := p.Read(ctx, r); return err },
-		"updated": func() error { _, err := p.Update(ctx, r); return err },
-		"deleted": func() error { return p.Delete(ctx, r) },
-	}
-	for op, call := range ops {
-		wantRefusal(t, call(), "s:aws.Vpc:v", op, "later release")
-	}
-}
-
 func wantRefusal(t *testing.T, err error, says ...string) {
 	t.Helper()
 	if !model.IsKind(err, model.ProviderError) || model.ClassOf(err) != model.ClassUser {

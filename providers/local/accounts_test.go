@@ -27,7 +27,7 @@ func roomy(string) (Space, error) {
 
 func fileOf(owner, path, content string) *model.Request {
 	return &model.Request{
-		Node: model.NodeOf("s:local.File:n"), Owner: owner, Inputs: map[string]any{"path": path, "content": content},
+		Node: model.NodeOf("s:local.File:n"), Owner: OwnerOf(owner), Inputs: map[string]any{"path": path, "content": content},
 	}
 }
 

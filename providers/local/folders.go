@@ -84,7 +84,7 @@ func (f *Folders) Remove(ctx context.Context, namespace, owner string) (files in
 	if f.tenants.dataRoot == "" {
 		return 0, 0, nil
 	}
-	folder, err := ownerFolder(namespace + "/" + owner)
+	folder, err := ownerFolder(namespace, owner)
 	if err != nil {
 		return 0, 0, err
 	}

@@ -27,7 +27,7 @@ const owner = "team-a/5f0c1c2e-7c1f-4c7a-9d59-0f7f2a3a9a10"
 func file(path, content any) *model.Request {
 	return &model.Request{
 		Node:   model.NodeOf(fmt.Sprintf("s:local.File:n%x", path)),
-		Owner:  owner,
+		Owner:  local.OwnerOf(owner),
 		Inputs: map[string]any{"path": path, "content": content},
 	}
 }
@@ -436,10 +436,6 @@ func TestNullAndOthers(t *testing.T) {
 		t.Errorf("read of a Null gave %v, %v, %v", observed, found, err)
 	}
 	must(t, p.Delete(ctx, null))
-	other := &model.Request{Node: model.NodeOf("s:local.Folder:x")}
-	_, err = p.Create(ctx, other)
-	wantError(t, err, "local provider cannot create 'local.Folder'")
-	wantError(t, p.Delete(ctx, other), "cannot delete")
 }
 
 func TestSchema(t *testing.T) {

@@ -9,8 +9,22 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// A SourceFile is read from the tree that came with the config, never from a folder of
-// this machine (providers.md 6.3, rule 9). It makes nothing.
+// sourceFiles are the operations of local.SourceFile. It is read from the tree that came with
+// the config, never from a folder of this machine (providers.md 6.3, rule 9), and makes nothing.
+type sourceFiles struct{}
+
+func (sourceFiles) Create(ctx context.Context, r *model.Request) (model.Outputs, error) {
+	return copySource(ctx, "create", r)
+}
+
+func (sourceFiles) Update(ctx context.Context, r *model.Request) (model.Outputs, error) {
+	return copySource(ctx, "update", r)
+}
+
+// Delete leaves the file: it belongs to the config.
+func (sourceFiles) Delete(_ context.Context, r *model.Request) error {
+	return failed("delete", r, r.Guard.Check())
+}
 
 // sourceText is the content as an output.
 func sourceText(ctx context.Context, r *model.Request) (string, error) {
@@ -32,7 +46,7 @@ func sourceText(ctx context.Context, r *model.Request) (string, error) {
 	return "", refuse("%w", err)
 }
 
-func readSource(ctx context.Context, r *model.Request) (model.Observed, bool, error) {
+func (sourceFiles) Read(ctx context.Context, r *model.Request) (model.Observed, bool, error) {
 	content, err := sourceText(ctx, r)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, false, nil
@@ -44,6 +58,9 @@ func readSource(ctx context.Context, r *model.Request) (model.Observed, bool, er
 }
 
 func copySource(ctx context.Context, op string, r *model.Request) (model.Outputs, error) {
+	if err := r.Guard.Check(); err != nil {
+		return nil, failed(op, r, err)
+	}
 	content, err := sourceText(ctx, r)
 	if err != nil {
 		return nil, failed(op, r, err)

@@ -10,12 +10,13 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
+	"github.com/atlantide-org/atlantide-operator/providers/local"
 )
 
 func sourceFile(path any) *model.Request {
 	return &model.Request{
 		Node:   model.NodeOf("s:local.SourceFile:x"),
-		Owner:  owner,
+		Owner:  local.OwnerOf(owner),
 		Inputs: map[string]any{"path": path, "checksum": "pinned"},
 		Source: sourcetree.Texts(map[string]string{"a/motd.txt": "one\r\ntwo", "bytes": "\xff"}),
 	}

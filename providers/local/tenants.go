@@ -152,26 +152,24 @@ func (t tenants) locate(r *model.Request, p string) (*place, error) {
 	if t.dataRoot == "" {
 		return nil, errOff
 	}
-	owner, err := ownerFolder(r.Owner)
+	owner, err := ownerFolder(r.Owner.Namespace, r.Owner.Partition)
 	if err != nil {
 		return nil, err
 	}
 	if err := checkPath(p); err != nil {
 		return nil, err
 	}
-	namespace, uid := filepath.Split(owner)
 	return &place{root: filepath.Join(t.dataRoot, owner), path: p, shown: p, quota: &t.quota, prune: true, makeRoot: true,
-		room: &room{t, filepath.Clean(namespace), uid}}, nil
+		room: &room{t, r.Owner.Namespace, r.Owner.Partition}}, nil
 }
 
 var errOff = refuse("local files are switched off in this installation: the operator runs without a local data root (--local-data-root)")
 
-// ownerFolder takes "{namespace}/{uid}" apart and accepts nothing that could be a
+// ownerFolder is "{namespace}/{uid}"; it accepts nothing that could be a
 // path of another meaning.
-func ownerFolder(owner string) (string, error) {
-	namespace, uid, ok := strings.Cut(owner, "/")
-	if !ok || !plainName(namespace) || !plainName(uid) {
-		return "", model.Errorf(model.ProviderError, model.ClassUnknown, "the owner '%s' is not a namespace and a uid", shown(owner))
+func ownerFolder(namespace, uid string) (string, error) {
+	if !plainName(namespace) || !plainName(uid) {
+		return "", model.Errorf(model.ProviderError, model.ClassUnknown, "the owner '%s' is not a namespace and a uid", shown(namespace+"/"+uid))
 	}
 	return filepath.Join(namespace, uid), nil
 }

@@ -70,14 +70,14 @@ func TestTenantOwners(t *testing.T) {
 	p := local.NewTenants(dataRoot, local.Quota{})
 	for _, bad := range []string{"", "ns", "ns/", "/uid", "../uid", "ns/..", "ns/a/b", "ns/a\x00", "n.s/uid", "-ns/uid", "ns/" + strings.Repeat("a", 64)} {
 		req := file("a", "x")
-		req.Owner = bad
+		req.Owner = local.OwnerOf(bad)
 		_, err := p.Create(context.Background(), req)
 		wantError(t, err, "owner")
 	}
 	wantTree(t, dataRoot, map[string]string{})
 	for _, other := range []string{"ns/one", "ns/two"} {
 		req := file("a", other)
-		req.Owner = other
+		req.Owner = local.OwnerOf(other)
 		_, err := p.Create(context.Background(), req)
 		must(t, err)
 	}

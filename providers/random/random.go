@@ -34,13 +34,26 @@ func (p *Provider) Schema() *model.ProviderSchema { return schema }
 // Validate has nothing to add to the constraints of the schema.
 func (p *Provider) Validate(context.Context, []*model.Request) error { return nil }
 
+// Open needs neither settings nor credentials.
+func (p *Provider) Open(context.Context, model.Settings, model.Credentials, model.Owner) (*model.Session, error) {
+	return &model.Session{Types: map[string]model.Operations{
+		typeUUID:      drawn(p.uuid),
+		typePassword:  drawn(p.password),
+		typeID:        drawn(p.id),
+		typeTimestamp: drawn(p.timestamp),
+	}}, nil
+}
+
+// drawn makes the operations of a type out of how its value is drawn.
+type drawn func(r *model.Request) (string, error)
+
 // Create draws a new result, also where an earlier try or the old half of a replace
 // recorded one: nothing can depend on that any more.
-func (p *Provider) Create(_ context.Context, r *model.Request) (model.Outputs, error) {
+func (draw drawn) Create(_ context.Context, r *model.Request) (model.Outputs, error) {
 	if err := r.Guard.Check(); err != nil {
 		return nil, err
 	}
-	result, err := p.draw(r)
+	result, err := draw(r)
 	if err != nil {
 		return nil, failed("create", r, err)
 	}
@@ -49,7 +62,7 @@ func (p *Provider) Create(_ context.Context, r *model.Request) (model.Outputs, e
 
 // Read reports the recorded result; without one the value does not exist, and nothing
 // could find it.
-func (p *Provider) Read(_ context.Context, r *model.Request) (model.Observed, bool, error) {
+func (drawn) Read(_ context.Context, r *model.Request) (model.Observed, bool, error) {
 	result, ok := recorded(r)
 	if !ok {
 		return nil, false, nil
@@ -58,7 +71,7 @@ func (p *Provider) Read(_ context.Context, r *model.Request) (model.Observed, bo
 }
 
 // Update keeps the recorded result; no input is mutable.
-func (p *Provider) Update(_ context.Context, r *model.Request) (model.Outputs, error) {
+func (drawn) Update(_ context.Context, r *model.Request) (model.Outputs, error) {
 	if err := r.Guard.Check(); err != nil {
 		return nil, err
 	}
@@ -70,31 +83,25 @@ func (p *Provider) Update(_ context.Context, r *model.Request) (model.Outputs, e
 }
 
 // Delete has nothing to remove.
-func (p *Provider) Delete(_ context.Context, r *model.Request) error { return r.Guard.Check() }
+func (drawn) Delete(_ context.Context, r *model.Request) error { return r.Guard.Check() }
 
-func (p *Provider) draw(r *model.Request) (string, error) {
-	switch r.Node.Type {
-	case typeUUID:
-		id, err := uuid.NewRandomFromReader(p.source)
-		return id.String(), err
-	case typePassword:
-		n, err := sizeOf(r, fieldLength, maxLength)
-		if err != nil {
-			return "", err
-		}
-		return p.password(n)
-	case typeID:
-		n, err := sizeOf(r, fieldByteLength, maxByteLength)
-		if err != nil {
-			return "", err
-		}
-		bytes := make([]byte, n)
-		_, err = io.ReadFull(p.source, bytes)
-		return hex.EncodeToString(bytes), err
-	case typeTimestamp:
-		return p.now().UTC().Format("2006-01-02T15:04:05.000000") + "+00:00", nil
+func (p *Provider) uuid(*model.Request) (string, error) {
+	id, err := uuid.NewRandomFromReader(p.source)
+	return id.String(), err
+}
+
+func (p *Provider) id(r *model.Request) (string, error) {
+	n, err := sizeOf(r, fieldByteLength, maxByteLength)
+	if err != nil {
+		return "", err
 	}
-	return "", refuse("the provider has no such type")
+	bytes := make([]byte, n)
+	_, err = io.ReadFull(p.source, bytes)
+	return hex.EncodeToString(bytes), err
+}
+
+func (p *Provider) timestamp(*model.Request) (string, error) {
+	return p.now().UTC().Format("2006-01-02T15:04:05.000000") + "+00:00", nil
 }
 
 // alphabet holds the characters of a password, each as likely as any other.
@@ -104,7 +111,11 @@ const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789
 // from there on are drawn again, so that no character is favoured.
 const unbiased = 256 / len(alphabet) * len(alphabet)
 
-func (p *Provider) password(n int) (string, error) {
+func (p *Provider) password(r *model.Request) (string, error) {
+	n, err := sizeOf(r, fieldLength, maxLength)
+	if err != nil {
+		return "", err
+	}
 	out := make([]byte, 0, n)
 	batch := make([]byte, n)
 	for len(out) < n {

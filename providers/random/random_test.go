@@ -16,6 +16,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/providers"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 	"github.com/atlantide-org/atlantide-operator/providers/random"
 )
 
@@ -61,7 +62,7 @@ func TestCreate(t *testing.T) {
 		t.Run(c.reason, func(t *testing.T) {
 			r := request(c.class, c.inputs)
 			r.Prior = &model.Prior{Outputs: map[string]any{"result": "of an earlier try"}} // never taken up again
-			got, err := random.New(bytes.NewReader(c.source), at(c.now)).Create(context.Background(), r)
+			got, err := flat(bytes.NewReader(c.source), at(c.now)).Create(context.Background(), r)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -84,12 +85,11 @@ func TestCreateRefuses(t *testing.T) {
 		{"a size made by a reference is judged here", "Password", map[string]any{"length": int64(0)}, rand.Reader, model.ClassUser, []string{"length", "1 to 4096", "not 0"}},
 		{"so is one beyond the most", "Id", map[string]any{"byte_length": int64(1025)}, rand.Reader, model.ClassUser, []string{"byte_length", "1 to 1024", "not 1025"}},
 		{"a text is no size", "Id", map[string]any{"byte_length": "3"}, rand.Reader, model.ClassUser, []string{"byte_length"}},
-		{"a type that there is not", "Dice", nil, rand.Reader, model.ClassUser, []string{"random.Dice"}},
 		{"randomness may come back", "Uuid", nil, broken, model.ClassUnknown, []string{"no entropy"}},
 		{"a password is never cut short", "Password", map[string]any{"length": int64(4)}, bytes.NewReader([]byte{1, 2}), model.ClassUnknown, []string{"random.Password"}},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
-			got, err := random.New(c.source, time.Now).Create(context.Background(), request(c.class, c.inputs))
+			got, err := flat(c.source, time.Now).Create(context.Background(), request(c.class, c.inputs))
 			if got != nil || !model.IsKind(err, model.ProviderError) || model.ClassOf(err) != c.errorClass {
 				t.Fatalf("outputs %v, error %v of class %s", got, err, model.ClassOf(err))
 			}
@@ -103,7 +103,7 @@ func TestCreateRefuses(t *testing.T) {
 }
 
 func TestReadUpdateDelete(t *testing.T) {
-	ctx, p := context.Background(), random.New(rand.Reader, time.Now)
+	ctx, p := context.Background(), flat(rand.Reader, time.Now)
 	r := request("Uuid", nil)
 	for _, prior := range []*model.Prior{nil, {}, {Outputs: map[string]any{"result": int64(3)}}} {
 		r.Prior = prior
@@ -130,7 +130,7 @@ func TestReadUpdateDelete(t *testing.T) {
 }
 
 func TestRealRandomness(t *testing.T) {
-	p := random.New(rand.Reader, time.Now)
+	p := flat(rand.Reader, time.Now)
 	shape := map[string]*regexp.Regexp{
 		"Uuid":      regexp.MustCompile(`^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$`),
 		"Password":  regexp.MustCompile(`^[A-Za-z0-9!@#$%^&*()\-_=+]{1000}$`),
@@ -151,4 +151,8 @@ func TestRealRandomness(t *testing.T) {
 			t.Errorf("%s is drawn twice alike: %v", class, err)
 		}
 	}
+}
+
+func flat(source io.Reader, now func() time.Time) providertest.Provider {
+	return providertest.Flatten(random.New(source, now))
 }

@@ -46,7 +46,7 @@ func NewCloud() *Cloud {
 
 // of reports whether an object is there and was made for who asks.
 func (o *Object) of(r *model.Request) bool {
-	return o != nil && o.Node == r.Node.ID && o.Owner == r.Owner
+	return o != nil && o.Node == r.Node.ID && o.Owner == r.Owner.String()
 }
 
 // find is the object that a request is about, nil if there is none. What belongs to
@@ -64,7 +64,7 @@ func (c *Cloud) find(r *model.Request) *Object {
 		return nil
 	}
 	for _, o := range c.Objects {
-		if o.Node == r.Node.ID && o.Owner == r.Owner && o.Attempt == r.Attempt {
+		if o.Node == r.Node.ID && o.Owner == r.Owner.String() && o.Attempt == r.Attempt {
 			return o
 		}
 	}
@@ -89,7 +89,7 @@ func (c *Cloud) Create(_ context.Context, r *model.Request) (model.Outputs, erro
 			return nil, failed("the attempt %s made an object that was deleted", spent)
 		}
 		c.Made++
-		o = &Object{ID: "id-" + strconv.Itoa(c.Made), Node: r.Node.ID, Owner: r.Owner, Attempt: r.Attempt}
+		o = &Object{ID: "id-" + strconv.Itoa(c.Made), Node: r.Node.ID, Owner: r.Owner.String(), Attempt: r.Attempt}
 		if r.Node.Type == Bucket {
 			o.ID = bucketID(r.Inputs["key"].(string))
 		}

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -64,23 +63,23 @@ func (s store) Commit(ctx context.Context, p string, fence model.Fence, batch st
 }
 
 // Provider is a provider whose changing calls are steps.
-func (k *Kill) Provider(p apply.Provider) apply.Provider { return provider{p, k} }
+func (k *Kill) Provider(p model.Operations) model.Operations { return provider{p, k} }
 
 type provider struct {
-	apply.Provider
+	model.Operations
 	kill *Kill
 }
 
 func (p provider) Create(ctx context.Context, r *model.Request) (model.Outputs, error) {
-	return p.changing(func() (model.Outputs, error) { return p.Provider.Create(ctx, r) })
+	return p.changing(func() (model.Outputs, error) { return p.Operations.Create(ctx, r) })
 }
 
 func (p provider) Update(ctx context.Context, r *model.Request) (model.Outputs, error) {
-	return p.changing(func() (model.Outputs, error) { return p.Provider.Update(ctx, r) })
+	return p.changing(func() (model.Outputs, error) { return p.Operations.Update(ctx, r) })
 }
 
 func (p provider) Delete(ctx context.Context, r *model.Request) error {
-	return p.kill.do(func() error { return p.Provider.Delete(ctx, r) })
+	return p.kill.do(func() error { return p.Operations.Delete(ctx, r) })
 }
 
 func (p provider) changing(call func() (model.Outputs, error)) (outputs model.Outputs, err error) {

@@ -1,0 +1,185 @@
+package apply
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
+)
+
+// sessions are the providers that one apply, refresh or import has opened.
+type sessions struct {
+	find    func(name string) (Provider, bool)
+	access  Access
+	owner   model.Owner
+	schemas *model.Schemas
+	secrets Secrets       // learn the values of credentials
+	timeout time.Duration // of an Open or a read
+	grace   time.Duration // for a call that was told to stop
+
+	mu     sync.Mutex
+	opened map[string]func() (*model.Session, error)
+}
+
+// get is the session of a provider. It is opened once, also if that fails.
+func (s *sessions) get(ctx context.Context, name string) (*model.Session, error) {
+	s.mu.Lock()
+	if s.opened == nil {
+		s.opened = map[string]func() (*model.Session, error){}
+	}
+	if s.opened[name] == nil {
+		s.opened[name] = sync.OnceValues(func() (*model.Session, error) { return s.open(ctx, name) })
+	}
+	session := s.opened[name]
+	s.mu.Unlock()
+	return session()
+}
+
+func (s *sessions) open(ctx context.Context, name string) (*model.Session, error) {
+	provider, ok := s.find(name)
+	if !ok {
+		return nil, model.Errorf(model.ProviderError, model.ClassUser, "no provider registered for '%s'", name)
+	}
+	if s.owner.Installation == "" || s.owner.Partition == "" {
+		return nil, model.Errorf(model.AtlantideError, model.ClassUnknown, "provider '%s' was not opened: the run has no owner; report this as a bug", name)
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
+	defer cancel()
+	session, _, err := within(ctx, s.grace, func(ctx context.Context) (*model.Session, error) {
+		settings, credentials, err := s.accessTo(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		session, err := provider.Open(ctx, settings, credentials, s.owner)
+		if err == nil && ctx.Err() != nil { // nobody may be waiting any more
+			closeSession(session)
+			return nil, context.Cause(ctx)
+		}
+		return session, err
+	})
+	if err != nil {
+		return nil, model.Errorf(model.ProviderError, model.ClassOf(err), "provider '%s' could not be opened: %w", name, err)
+	}
+	return cmp.Or(session, &model.Session{}), nil
+}
+
+// accessTo gives credentials whose values become secrets of the run (EX-41).
+func (s *sessions) accessTo(ctx context.Context, name string) (model.Settings, model.Credentials, error) {
+	if s.access == nil {
+		return nil, model.Credentials{}, nil
+	}
+	settings, credentials, err := s.access(ctx, name)
+	if retrieve := credentials.Retrieve; retrieve != nil {
+		credentials.Retrieve = func(ctx context.Context, alias string) (map[string]string, error) {
+			values, err := retrieve(ctx, alias)
+			for _, value := range values {
+				s.secrets.told.tell(value)
+			}
+			return values, err
+		}
+	}
+	return settings, credentials, err
+}
+
+// close ends every session, after the last call of the run.
+func (s *sessions) close() {
+	for _, opened := range s.opened {
+		session, _ := opened()
+		closeSession(session)
+	}
+}
+
+// closeSession does not let a provider's panic take the result of the run along.
+func closeSession(session *model.Session) {
+	defer func() { _ = recover() }()
+	if session != nil && session.Close != nil {
+		session.Close()
+	}
+}
+
+// route finds the operations for a row, and tells the request whose the resource is and where
+// it lives.
+func (s *sessions) route(ctx context.Context, op string, row *state.Row, request *model.Request) (model.Operations, error) {
+	session, err := s.get(ctx, row.Provider)
+	if err != nil {
+		return nil, err
+	}
+	operations := session.Types[row.Type]
+	if operations == nil {
+		e := model.Errorf(model.ProviderError, model.ClassUser, "%s provider cannot %s '%s'", row.Provider, op, row.Type)
+		if schema := s.schemas.Type(row.Type); schema != nil {
+			e.Hint = schema.PlanOnly
+		}
+		return nil, e
+	}
+	request.Owner = s.owner
+	if session.Accounts == nil {
+		return operations, nil
+	}
+	return operations, chooseAccount(session.Accounts, row, request)
+}
+
+// chooseAccount never falls back to the default for an alias or a region that is recorded and
+// does not resolve: the resource would be missing there, and its row be dropped.
+func chooseAccount(accounts map[string]model.Account, row *state.Row, request *model.Request) error {
+	for _, field := range []string{model.AliasField, model.RegionField} {
+		if _, known := request.Inputs[field]; !known && row.Properties[field] != nil {
+			return model.Errorf(model.ProviderError, model.ClassUser,
+				"the %s of %s is not known any more, so the resource cannot be found; restore what it refers to, or take the node off the state", field, row.ID)
+		}
+	}
+	alias, _ := request.Inputs[model.AliasField].(string)
+	region, _ := request.Inputs[model.RegionField].(string)
+	account, ok := accounts[alias]
+	if !ok {
+		return model.Errorf(model.ProviderError, model.ClassUser,
+			"%s needs the account alias '%.80s'; declare it in the settings of provider '%s'", row.ID, alias, row.Provider)
+	}
+	request.Alias, request.Account, request.Region = alias, account.ID, cmp.Or(region, account.Region)
+	return nil
+}
+
+// timeoutError cuts a call that takes longer than its type allows.
+type timeoutError struct{ after time.Duration }
+
+func (e timeoutError) Error() string {
+	return fmt.Sprintf("it did not finish within %s, the timeout of this operation", e.after)
+}
+
+// deadline is the context of one call, which ends with the timeout that the type declares.
+func (s *sessions) deadline(ctx context.Context, op string, row *state.Row) (context.Context, context.CancelFunc) {
+	if schema := s.schemas.Type(row.Type); schema != nil {
+		if timeout := schema.Timeouts.Of(op); timeout > 0 {
+			return context.WithTimeoutCause(ctx, timeout, timeoutError{timeout})
+		}
+	}
+	return context.WithCancel(ctx)
+}
+
+// failedCall is the error of a call that ran in ctx: as failed gives it, with the timeout that
+// cut it, if one did, and with the account and the region that it went to.
+func failedCall(ctx context.Context, err error, op string, row *state.Row, request *model.Request) error {
+	if timeout, ok := errors.AsType[timeoutError](context.Cause(ctx)); ok {
+		e := model.Errorf(model.ProviderError, model.ClassTransient, "%s %s of '%s' failed: %v: %w", row.Provider, op, row.Type, timeout, err)
+		e.Cause = errors.Join(timeout, err)
+		err = e
+	}
+	e := asError(failed(err, op, row))
+	if found := model.FaultOf(err); found != nil {
+		fault := *found
+		fault.Account, fault.Region = cmp.Or(fault.Account, request.Account), cmp.Or(fault.Region, request.Region)
+		e.Fault = &fault
+	}
+	return e
+}
+
+// outcomeUnknown reports whether a call was cut short, so that nobody knows what it did. ctx is
+// that of its node.
+func outcomeUnknown(ctx context.Context, err error) bool {
+	return ctx.Err() != nil || errors.As(err, new(timeoutError))
+}

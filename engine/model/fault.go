@@ -1,0 +1,101 @@
+package model
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+)
+
+// Fault is how a remote API refused or failed a request (providers.md 1.8). A provider returns
+// it as its error, or wraps it. What is not known stays zero; the engine fills in the region
+// and the account of the request.
+type Fault struct {
+	Kind       FaultKind
+	Message    string
+	Code       string // the API's own, as "ThrottlingException"
+	Status     int    // of HTTP
+	RequestID  string
+	Region     string
+	Account    string
+	RetryAfter time.Duration // the least time that the API asked to be left alone
+}
+
+// FaultKind is what a Fault means, whichever API it came from; "" = not known.
+type FaultKind string
+
+const (
+	FaultNotFound FaultKind = "NotFound"
+	// FaultAlreadyExists, from a create that returns no outputs, promises that nothing was made
+	// and that the object in the way is not the owner's. The engine forgets the row, so that
+	// neither a rollback nor a destroy touches that object.
+	FaultAlreadyExists FaultKind = "AlreadyExists"
+	FaultThrottled     FaultKind = "Throttled"
+	FaultTransient     FaultKind = "Transient"
+	FaultPropagation   FaultKind = "Propagation" // what was just made is not visible yet
+	FaultBusy          FaultKind = "Busy"
+	FaultAccessDenied  FaultKind = "AccessDenied"
+	FaultValidation    FaultKind = "Validation"
+	FaultQuota         FaultKind = "Quota"
+	FaultConflict      FaultKind = "Conflict"
+)
+
+// Class says whether a retry can help.
+func (k FaultKind) Class() Class {
+	switch k {
+	case FaultThrottled, FaultTransient, FaultPropagation, FaultBusy:
+		return ClassTransient
+	case FaultNotFound, FaultAlreadyExists, FaultAccessDenied, FaultValidation, FaultQuota, FaultConflict:
+		return ClassUser
+	}
+	return ClassUnknown
+}
+
+// Error is the message, and what the API's support would ask for.
+func (f *Fault) Error() string {
+	var facts []string
+	if f.Code != "" {
+		facts = append(facts, f.Code)
+	}
+	if f.Status != 0 {
+		facts = append(facts, fmt.Sprint("HTTP ", f.Status))
+	}
+	if f.RequestID != "" {
+		facts = append(facts, "request id "+f.RequestID)
+	}
+	text := cmp.Or(f.Message, string(f.Kind), "the request failed")
+	if len(facts) == 0 {
+		return text
+	}
+	return text + " (" + strings.Join(facts, ", ") + ")"
+}
+
+// Details are the known facts of the fault as JSON values, for events and reports; nil of nil.
+func (f *Fault) Details() map[string]any {
+	if f == nil {
+		return nil
+	}
+	details := map[string]any{}
+	for key, text := range map[string]string{"fault": string(f.Kind), "code": f.Code, "request_id": f.RequestID, "region": f.Region, "account": f.Account} {
+		if text != "" {
+			details[key] = text
+		}
+	}
+	if f.Status != 0 {
+		details["status"] = f.Status
+	}
+	if f.RetryAfter > 0 {
+		details["retry_after_seconds"] = f.RetryAfter.Seconds()
+	}
+	return details
+}
+
+// FaultOf is the fault behind err; nil without one.
+func FaultOf(err error) *Fault {
+	if e, ok := errors.AsType[*Error](err); ok && e.Fault != nil {
+		return e.Fault
+	}
+	f, _ := errors.AsType[*Fault](err)
+	return f
+}
