@@ -23,11 +23,11 @@ type journal struct {
 	scope    map[string]bool // ids that may be written
 
 	unwritable atomic.Bool // the store did not take a write, and need not take the next one
+	doubted    atomic.Bool // it has failed or refused a request: no proof is shared any more
 
 	mu       sync.Mutex
 	written  map[string]*state.Row // rows that this run wrote, as they are now; nil = deleted
 	provedAt time.Time             // when the store last let the run through the gate
-	refused  bool                  // it once did not
 }
 
 // commit writes state under the run's fence. The guard is asked first, and a refusal
@@ -89,19 +89,19 @@ func (j *journal) ahead(batch state.Batch) error {
 // ahead of their slots. A call that comes later probes first (EX-18).
 const proofLifetime = 250 * time.Millisecond
 
-// prove asks the store for the gate and remembers the answer, which is no younger than the
-// question.
+// prove asks the store for the gate and remembers that it passed. The answer is no younger than
+// the question.
 func (j *journal) prove(ask func() error) error {
 	asked := j.Now()
-	err := ask()
+	if err := ask(); err != nil {
+		return err
+	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if err != nil {
-		j.refused = true
-	} else if asked.After(j.provedAt) {
+	if asked.After(j.provedAt) {
 		j.provedAt = asked
 	}
-	return err
+	return nil
 }
 
 // recentlyProved reports whether a call may go without a probe of its own.
@@ -109,7 +109,7 @@ func (j *journal) recentlyProved() bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	age := j.Now().Sub(j.provedAt)
-	return !j.refused && 0 <= age && age < proofLifetime
+	return !j.doubted.Load() && 0 <= age && age < proofLifetime
 }
 
 // persist asks the store, and asks again while it is not available and the lock is held
@@ -119,6 +119,9 @@ func (j *journal) recentlyProved() bool {
 func (j *journal) persist(ctx context.Context, ask func() error) error {
 	for attempt := 0; ; attempt++ {
 		err := ask()
+		if err != nil {
+			j.doubted.Store(true)
+		}
 		if err == nil || j.Backoff == nil || !errors.Is(err, state.ErrUnavailable) || j.Lease.Check() != nil {
 			return err
 		}

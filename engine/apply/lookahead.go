@@ -73,8 +73,8 @@ func (l *lookahead) prepare(t *task, c *plan.Change) (map[string]any, *state.Row
 	if t.control.stopped.Err() != nil {
 		return nil, nil
 	}
-	inputs, row, err := t.resolved(c)
-	if err != nil || heavy(inputs) || t.addresses.claim(c, inputs) != nil {
+	inputs, row, err := t.prepare(c)
+	if err != nil || heavy(inputs) {
 		return nil, nil
 	}
 	return inputs, row

@@ -48,6 +48,20 @@ func (b *bench) holdCalls(result error) (resume func()) {
 	return func() { close(gate) }
 }
 
+// providers.md D15 holds for a node that waits for its slot as well.
+func TestLookaheadValidatesInputs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBench(t)
+		resume := b.holdCalls(nil)
+		wait := b.applyPaused(append(crowd(applytest.Thing, 4, "1"), thing("z", "k", []any{"no text"})))
+		resume()
+		wantError(t, wait(), model.ProviderError, "value")
+		if b.statuses()["z"] != "" || len(b.world.calls) != 4 {
+			t.Errorf("rows %v, calls %q", b.statuses(), b.world.calls)
+		}
+	})
+}
+
 func TestLookahead(t *testing.T) {
 	things, large := crowd(applytest.Thing, 300, "1"), thing("large", "k", strings.Repeat("x", 40<<10))
 	for _, c := range []struct {
@@ -168,6 +182,50 @@ func TestOldWriteAheadIsNoProof(t *testing.T) {
 		wantError(t, wait(), model.FencedWriteError, "")
 		if len(b.world.calls) != 4 {
 			t.Errorf("calls %q, want only the four that were under way", b.world.calls)
+		}
+	})
+}
+
+// switchedStore is unavailable while it is off.
+type switchedStore struct {
+	state.Writer
+	off *atomic.Bool
+}
+
+func (s switchedStore) Commit(ctx context.Context, p string, f model.Fence, batch state.Batch) error {
+	if s.off.Load() {
+		return state.ErrUnavailable
+	}
+	return s.Writer.Commit(ctx, p, f, batch)
+}
+
+func (s switchedStore) CheckFence(ctx context.Context, p string, f model.Fence) error {
+	return s.Commit(ctx, p, f, state.Batch{})
+}
+
+// Once a write has found no store, what is written ahead waits for it as well.
+func TestNoCallStartsDuringAnOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, off, finish := newBench(t), &atomic.Bool{}, make(chan struct{})
+		b.writer = switchedStore{b.store, off}
+		b.adjust = func(r *apply.Run) { r.Backoff = func(int) (time.Duration, bool) { return time.Second, true } }
+		b.world.before = func(context.Context, string, *model.Request) error {
+			<-finish
+			return nil
+		}
+		wait := b.applyPaused(crowd(applytest.Thing, 20, "1"))
+		off.Store(true)
+		finish <- struct{}{}
+		synctest.Wait()
+		called := len(b.world.calls)
+		close(finish)
+		synctest.Wait()
+		if len(b.world.calls) != called {
+			t.Errorf("%d calls, %d when the outage showed", len(b.world.calls), called)
+		}
+		off.Store(false)
+		if err := wait(); err != nil {
+			t.Fatal(err)
 		}
 	})
 }

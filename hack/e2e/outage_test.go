@@ -71,7 +71,7 @@ type outage struct {
 	events    []apply.Event
 }
 
-const fleet = 300
+const fleet = 600
 
 func newOutage(t *testing.T, backoff func(int) (time.Duration, bool)) *outage {
 	t.Helper()
@@ -219,7 +219,8 @@ func TestPostgresAwayForLongerThanARunWaits(t *testing.T) {
 		t.Errorf("it undid something: %+v, %d deletes", result.Report.RolledBack, o.work.deletes)
 	}
 	called := len(o.work.creates)
-	if called < o.work.at || called > o.work.at+2*o.engine.Parallelism {
+	const lookahead = 256 // written ahead already, and called until the first write has failed
+	if called < o.work.at || called > o.work.at+lookahead+2*o.engine.Parallelism {
 		t.Errorf("%d creates were called, the store went away after %d", called, o.work.at)
 	}
 
