@@ -23,7 +23,7 @@ type Backend interface {
 // It is one interface because its parts must be atomic with each other: approvals hold only if
 // fence and plan record are checked in the very step that writes. A store is opened for one
 // installation, and its Load obeys LimitLoad.
-type OperatorStore interface {
+type OperatorStore interface { //nolint:interfacebloat // the whole contract
 	Store
 	Marks
 	Epochs

@@ -8,6 +8,7 @@ import (
 
 // Partitions is the life cycle of the partitions of one installation: made, ended, purged.
 type Partitions interface {
+	PartitionReader
 	// EnsurePartition makes the partition of a Stack unless it exists, and binds it to the
 	// installation for good. It fails with ErrForeignInstallation or ErrPartitionDeleted.
 	EnsurePartition(ctx context.Context, partition, namespace, name string) error
@@ -25,6 +26,10 @@ type Partitions interface {
 	// PurgePartition forgets all that an ended partition of the namespace records, except its id,
 	// which is never reused. It may be repeated. A live partition is a user error and loses nothing.
 	PurgePartition(ctx context.Context, partition, namespace string) (Purged, error)
+}
+
+// PartitionReader finds the partitions of one installation.
+type PartitionReader interface {
 	// Partition is one partition, nil if there is none of this id; one of another installation
 	// is a ErrForeignInstallation.
 	Partition(ctx context.Context, partition string) (*Partition, error)

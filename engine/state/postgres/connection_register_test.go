@@ -34,7 +34,7 @@ func TestUnreadableIsNotEmpty(t *testing.T) {
 	s := open(t, devenv.Database(t))
 	id := statetest.NewPartition(t, s)
 	fence := statetest.TakeEpoch(t, s, id, "run-1")
-	s.Close()
+	_ = s.Close()
 	if snapshot, err := s.Load(t.Context(), id); snapshot != nil || !model.IsKind(err, model.StateError) {
 		t.Errorf("loaded %+v, %v", snapshot, err)
 	}

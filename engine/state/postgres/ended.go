@@ -36,7 +36,7 @@ func (s *Store) partitions(ctx context.Context, what, condition string, args ...
 	return found, err
 }
 
-// Partition implements state.Partitions.
+// Partition implements state.PartitionReader.
 func (s *Store) Partition(ctx context.Context, partition string) (*state.Partition, error) {
 	id, err := parsePartition(partition)
 	if err != nil {
@@ -58,13 +58,13 @@ func (s *Store) Partition(ctx context.Context, partition string) (*state.Partiti
 	})
 }
 
-// PartitionsNamed implements state.Partitions.
+// PartitionsNamed implements state.PartitionReader.
 func (s *Store) PartitionsNamed(ctx context.Context, namespace, name string) ([]state.Partition, error) {
 	return s.partitions(ctx, "read the partitions of a name", `and p.namespace = $2 and p.name = $3
 		and (p.deleted_at is null or p.ended_by = 'vanished') order by p.created_at, p.id limit 100`, namespace, name)
 }
 
-// LivePartitions implements state.Partitions.
+// LivePartitions implements state.PartitionReader.
 func (s *Store) LivePartitions(ctx context.Context, after string, limit int) ([]state.Partition, error) {
 	from := uuid.UUID{}
 	if after != "" {
@@ -76,19 +76,19 @@ func (s *Store) LivePartitions(ctx context.Context, after string, limit int) ([]
 	return s.partitions(ctx, "read the partitions that live", "and p.deleted_at is null and p.id > $2 order by p.id limit $3", from, limit)
 }
 
-// Orphans implements state.Partitions.
+// Orphans implements state.PartitionReader.
 func (s *Store) Orphans(ctx context.Context, namespace string, limit int) ([]state.Partition, error) {
 	return s.partitions(ctx, "read the orphans of a namespace", `and p.namespace = $2 and p.ended_by in ('orphaned', 'vanished')
 		order by p.deleted_at desc, p.id limit $3`, namespace, limit)
 }
 
-// OrphansBefore implements state.Partitions.
+// OrphansBefore implements state.PartitionReader.
 func (s *Store) OrphansBefore(ctx context.Context, before time.Time, limit int) ([]state.Partition, error) {
 	return s.partitions(ctx, "read old orphans", `and p.ended_by in ('orphaned', 'vanished') and p.deleted_at < $2
 		order by p.deleted_at, p.id limit $3`, before, limit)
 }
 
-// Unowned implements state.Partitions.
+// Unowned implements state.PartitionReader.
 func (s *Store) Unowned(ctx context.Context, namespace string, ids []string) (unowned []string, err error) {
 	err = s.read(ctx, "look for orphans", func(ctx context.Context) error {
 		rows, err := s.pool.Query(asQuery(ctx), `select t.id from unnest($3::text[]) as t(id) where not exists (

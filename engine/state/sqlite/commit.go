@@ -44,13 +44,13 @@ func (s *Store) commit(ctx context.Context, partition string, fence model.Fence,
 // since the last commit (ST-16).
 func (s *Store) advance(ctx context.Context, e *execution, partition string, fence model.Fence) error {
 	var version int64
-	if err := e.statement(ctx, selectVersion).QueryRowContext(ctx).Scan(&version); err != nil {
+	if err := e.statement(ctx, selectVersion).QueryRowContext(ctx).Scan(&version); err != nil { //nolint:sqlclosecheck // closed with the transaction
 		return err
 	}
 	if err := migrate(ctx, e.tx, version, s.options.Now()); err != nil {
 		return err
 	}
-	done, err := changed(e.statement(ctx, advanceSerial).ExecContext(ctx, partition, fence.Epoch, fence.Holder))
+	done, err := changed(e.statement(ctx, advanceSerial).ExecContext(ctx, partition, fence.Epoch, fence.Holder)) //nolint:sqlclosecheck // closed with the transaction
 	if err == nil && !done {
 		err = s.refusal(ctx, e.tx, partition, fence)
 	}

@@ -43,7 +43,7 @@ type preparer interface {
 func prepare(ctx context.Context, p preparer) (_ statements, err error) {
 	prepared := statements{}
 	for _, query := range []string{selectVersion, advanceSerial, deleteRow, deletePending, deleteOutput, putPending, putOutput, putRow} {
-		if prepared[query], err = p.PrepareContext(ctx, query); err != nil {
+		if prepared[query], err = p.PrepareContext(ctx, query); err != nil { //nolint:sqlclosecheck // closed with p
 			return nil, err
 		}
 	}
@@ -94,7 +94,7 @@ func (e *execution) exec(ctx context.Context, query string, args ...any) {
 	if e.err != nil {
 		return
 	}
-	if _, err := e.statement(ctx, query).ExecContext(context.WithoutCancel(ctx), args...); err != nil {
+	if _, err := e.statement(ctx, query).ExecContext(context.WithoutCancel(ctx), args...); err != nil { //nolint:sqlclosecheck // closed with the transaction
 		e.err = cmp.Or(ctx.Err(), err)
 	}
 }
