@@ -90,10 +90,8 @@ func runnable(p *plan.Plan) error {
 // objections are the first of them; the plan lists all.
 func objections(p *plan.Plan) string {
 	var texts []string
-	for _, v := range p.Violations {
-		if v.Level == plan.LevelMandatory {
-			texts = append(texts, v.Policy+": "+v.Message)
-		}
+	for _, v := range p.Objections() {
+		texts = append(texts, v.Policy+": "+v.Message)
 	}
 	return model.Listed(texts, "; ")
 }

@@ -279,10 +279,8 @@ func denied(p *plan.Plan) error {
 		return nil
 	}
 	var policies, nodes []string
-	for _, v := range p.Violations {
-		if v.Level == plan.LevelMandatory {
-			policies, nodes = append(policies, v.Policy), append(nodes, v.NodeID)
-		}
+	for _, v := range p.Objections() {
+		policies, nodes = append(policies, v.Policy), append(nodes, v.NodeID)
 	}
 	slices.Sort(policies)
 	err := model.Errorf(model.PolicyViolationError, model.ClassUser, "the plan is denied by %s (%d violation(s)); mend what the plan lists, and plan again",

@@ -23,10 +23,8 @@ func (r *Reconciler) violates(ctx context.Context, sc *scope, pl *planned, recor
 
 func violated(p *plan.Plan) outcome {
 	var objections []string
-	for _, v := range p.Violations {
-		if v.Level == plan.LevelMandatory {
-			objections = append(objections, safetext.Name(v.Policy)+" on "+safetext.Name(v.NodeID)+": "+safetext.Line(v.Message))
-		}
+	for _, v := range p.Objections() {
+		objections = append(objections, safetext.Name(v.Policy)+" on "+safetext.Name(v.NodeID)+": "+safetext.Line(v.Message))
 	}
 	o := outcome{
 		label: labelStalled, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonPolicyViolation,

@@ -48,6 +48,12 @@ const (
 	PolicyViolated = "violated"
 )
 
+// Objections are the violations of mandatory policies, in the order of Violations. A plan
+// that has any is Blocked (PL-13).
+func (p *Plan) Objections() []Violation {
+	return slices.DeleteFunc(slices.Clone(p.Violations), func(v Violation) bool { return v.Level != LevelMandatory })
+}
+
 // evaluate asks the policies.
 func (p *Plan) evaluate(checker PolicyChecker) error {
 	bindings := p.Compilation.Policies
@@ -66,7 +72,7 @@ func (p *Plan) evaluate(checker PolicyChecker) error {
 	}
 	p.evaluated = true
 	p.Violations, p.Policies = verdict.Violations, verdict.Results
-	p.Blocked = slices.ContainsFunc(p.Violations, func(v Violation) bool { return v.Level == LevelMandatory })
+	p.Blocked = len(p.Objections()) > 0
 	return nil
 }
 

@@ -397,7 +397,6 @@ func (p *Plan) shownOutputs() []ir.Output {
 }
 
 func (w *textWriter) writeVerdicts() {
-	mandatory := 0
 	warnings := slices.Concat(w.Warnings, w.Contradicted)
 	if len(w.Violations) > 0 || len(warnings) > 0 {
 		w.WriteByte('\n')
@@ -406,11 +405,10 @@ func (w *textWriter) writeVerdicts() {
 		verdict, part := "WARN", PartWarning
 		if v.Level == LevelMandatory {
 			verdict, part = "DENY", PartDenied
-			mandatory++
 		}
 		fmt.Fprintf(w, "%s %s: %s\n", w.painted(part, "policy "+verdict), printable(v.Policy), message(v.Message))
 	}
-	if mandatory > 0 {
+	if mandatory := len(w.Objections()); mandatory > 0 {
 		fmt.Fprintln(w, w.painted(PartDenied, fmt.Sprintf("%d mandatory policy violation(s) block apply", mandatory)))
 	}
 	for _, warning := range warnings {
