@@ -85,7 +85,7 @@ func (e *Engine) run(ctx context.Context, s session) (*Result, error) {
 	if err := expected(s.expect, p, p); err != nil {
 		return result, err
 	}
-	if !p.HasPending() && p.Outputs.Empty() && !p.Unsynced() {
+	if !p.Runs() {
 		if s.reports {
 			result.Report = apply.Idle(ctx, p, e.Registry.Schemas(), s.secrets)
 		}

@@ -62,7 +62,7 @@ func (e *Engine) Remember(ctx context.Context, partition string, store state.Mar
 func quiet(p *plan.Plan) bool {
 	return p.Compilation != nil && len(p.Targets)+len(p.Replace) == 0 && !p.SecretsSkipped &&
 		!p.LooksBeyond && p.Refused == nil && !p.Blocked && len(p.Violations)+len(p.Warnings)+len(p.Contradicted) == 0 &&
-		!p.HasPending() && !p.Unsynced() && p.Moves == nil && p.Outputs.Empty() && len(p.Outputs.Unresolved) == 0
+		!p.Runs() && p.Moves == nil && len(p.Outputs.Unresolved) == 0
 }
 
 // markFormat is part of every mark. Whoever changes what a plan makes of the same config

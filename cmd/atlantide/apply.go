@@ -239,9 +239,6 @@ func (a *app) beforeRun(ctx context.Context, c *applyCommand, p *planned) (done 
 	return false, a.confirm(ctx, &c.run.confirmFlags, question)
 }
 
-// Runs reports whether an apply of the plan takes the lock.
-func (p *planned) Runs() bool { return p.HasPending() || !p.Outputs.Empty() || p.Unsynced() }
-
 var wholeDigest = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
 // expected refuses another plan than the one of a digest before anybody is asked; it is

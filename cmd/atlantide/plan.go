@@ -266,7 +266,7 @@ type planned struct {
 
 // exit is how a plan that was shown, and not refused, ends the command (cli.md 9).
 func (p *planned) exit(detailed bool) error {
-	if detailed && (p.HasPending() || !p.Outputs.Empty()) {
+	if detailed && p.HasChanges() {
 		return silentError(exitPending)
 	}
 	return nil

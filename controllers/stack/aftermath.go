@@ -10,7 +10,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/planstore"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -42,7 +41,7 @@ func (r *Reconciler) remaining(ctx context.Context, n *run, result *engine.Resul
 		ctrl.LoggerFrom(ctx).Error(err, "cannot plan once more after a run", "plan", n.record.ChangesetDigest)
 		return nil, false
 	}
-	if planstore.Idle(next) {
+	if !next.Runs() {
 		n.scope.warn(next)
 		r.mark(ctx, n.scope, next)
 		return nil, true

@@ -244,7 +244,8 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	if err != nil {
 		return refused(err, stagePlan)
 	}
-	needed := approvalNeeded(requiredApproval(sc.stack), record.Summary.Destructive, false)
+	// A run that only brings rows in line has an empty changeset: there is nothing to approve.
+	needed := pl.plan.HasChanges() && approvalNeeded(requiredApproval(sc.stack), record.Summary.Destructive, false)
 	v := r.judge(sc, needed, record)
 	if record.Status != state.PlanPlanned {
 		return r.idle(ctx, sc, pl, record)

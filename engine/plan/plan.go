@@ -111,10 +111,18 @@ type OutputChanges struct {
 }
 
 // HasPending reports whether an apply has anything to do for a node. Outputs alone are
-// not pending; see OutputChanges.Empty.
+// not pending; see HasChanges.
 func (p *Plan) HasPending() bool {
 	return slices.ContainsFunc(p.Changes, func(c Change) bool { return c.Pending() })
 }
+
+// HasChanges reports whether the changeset has anything to review: a pending node, or an
+// output to record or retire. Exit codes and approvals go by it.
+func (p *Plan) HasChanges() bool { return p.HasPending() || !p.Outputs.Empty() }
+
+// Runs reports whether an apply of the plan takes the lock and writes: it has changes, or
+// rows to bring in line that no changeset lists, as after an edit of depends_on (PL-3).
+func (p *Plan) Runs() bool { return p.HasChanges() || p.Unsynced() }
 
 // Destructive reports whether the plan takes anything away: a delete, a replace even if
 // conditional, or the removal of a guard.

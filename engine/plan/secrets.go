@@ -121,7 +121,7 @@ func requireSecrets(changes []Change, s Secrets) error {
 // requireOutputSecrets fails a plan with something to do, one of whose outputs needs a secret
 // that does not resolve: the run would get as far as its outputs and fail there.
 func (p *Plan) requireOutputSecrets() error {
-	if p.resolve == nil || p.Compilation == nil || !p.HasPending() && p.Outputs.Empty() {
+	if p.resolve == nil || p.Compilation == nil || !p.Runs() {
 		return nil
 	}
 	m := missingSecrets{class: model.ClassUser}

@@ -36,7 +36,7 @@ func (w *world) runPlan(ctx context.Context) []result {
 	default:
 		cmp.plan(c.want["plan"], p, false)
 		plain, detailed := exitOK, exitOK
-		if p.HasPending() || !p.Outputs.Empty() {
+		if p.HasChanges() {
 			detailed = exitPending
 		}
 		if p.Blocked {

@@ -159,7 +159,7 @@ func (w *world) doApply(ctx context.Context, s step) (outcome, error) {
 	if err != nil {
 		return got, err
 	}
-	if got.nothing = !p.HasPending() && p.Outputs.Empty(); got.nothing && s.Op != opDeploy {
+	if got.nothing = !p.Runs(); got.nothing && s.Op != opDeploy {
 		return got, nil
 	}
 	session, err := w.secrets.session(w.partition)

@@ -36,7 +36,7 @@ func Record(p *plan.Plan, head state.Head, seen *state.PlanRecord, by string) (*
 		CreatedBy:       by,
 		Status:          state.PlanPlanned,
 	}
-	if Idle(p) {
+	if !p.Runs() {
 		record.Status = state.PlanNoChanges
 	}
 	if seen != nil {
@@ -49,9 +49,6 @@ func Record(p *plan.Plan, head state.Head, seen *state.PlanRecord, by string) (*
 	record.InputsDigest, err = ir.PrefixedDigest(inputs)
 	return record, err
 }
-
-// Idle reports whether applying the plan would do nothing at all.
-func Idle(p *plan.Plan) bool { return !p.HasPending() && p.Outputs.Empty() }
 
 func summary(p *plan.Plan) state.PlanSummary {
 	s := p.Summary()
