@@ -15,7 +15,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Apply plans, takes the lock, plans again under it and runs what came out
+// Apply checks the caller's plan, takes the lock, plans again under it and runs what came out
 // (engine.md 4.1). A plan that is blocked, unsupported or not the expected one is
 // refused before the lock. With nothing to do no lock is taken, and the result has no
 // report unless the request asks for one. The end of ctx interrupts the run, which is then
@@ -23,7 +23,7 @@ import (
 // another process to go on with (EX-36, EX-37). The result is returned beside an error as
 // well, as far as it got.
 func (e *Engine) Apply(ctx context.Context, req ApplyRequest) (*Result, error) {
-	return e.run(ctx, session{
+	return e.run(ctx, req.Plan, session{
 		at: req.Place, owner: req.Owner, access: req.Access, expect: req.Expect, gate: req.Gate,
 		source: req.Compilation.Source, secrets: secretsForRun(req.Secrets), reports: req.Report, parallelism: req.Parallelism, retain: req.Retain,
 		plan: func(ctx context.Context, snapshot *state.Snapshot) (*plan.Plan, error) {
@@ -42,7 +42,7 @@ func (e *Engine) Apply(ctx context.Context, req ApplyRequest) (*Result, error) {
 func (e *Engine) Destroy(ctx context.Context, req DestroyRequest) (*Result, error) {
 	secrets := secretsForRun(req.Secrets)
 	secrets.Recorder = nil // a destroy records no new value, and must not create an install key
-	return e.run(ctx, session{
+	return e.run(ctx, req.Plan, session{
 		at: req.Place, owner: req.Owner, access: req.Access, expect: req.Expect, gate: req.Gate,
 		secrets: secrets, reports: true, parallelism: req.Parallelism,
 		plan: func(ctx context.Context, snapshot *state.Snapshot) (*plan.Plan, error) {
@@ -69,12 +69,8 @@ type session struct {
 	covers      func(id string) bool // ids that the run knows of beside those recorded
 }
 
-func (e *Engine) run(ctx context.Context, s session) (*Result, error) {
-	first, err := s.at.Load(ctx)
-	if err != nil {
-		return &Result{}, err
-	}
-	p, err := s.plan(ctx, first)
+func (e *Engine) run(ctx context.Context, shown *plan.Plan, s session) (*Result, error) {
+	p, err := s.current(ctx, shown)
 	result := &Result{Plan: p}
 	if err != nil {
 		return result, err
@@ -92,22 +88,41 @@ func (e *Engine) run(ctx context.Context, s session) (*Result, error) {
 		return result, nil
 	}
 	return result, e.holding(ctx, s.at.Locker, func(h *held) error {
-		err := h.fenced(e.locked(ctx, s, h, first, result))
+		err := h.fenced(e.locked(ctx, s, h, result))
 		h.abandoned = result.Report != nil && len(result.Report.Abandoned) > 0
 		return err
 	})
 }
 
+// current is a plan of the state as it is now: the caller's, as long as the serial has not
+// moved. A refused plan is returned beside its error, as by Plan.
+func (s session) current(ctx context.Context, shown *plan.Plan) (*plan.Plan, error) {
+	if shown != nil && shown.Refused == nil {
+		serial, err := s.at.Store.Serial(ctx, s.at.Partition)
+		if err != nil {
+			return nil, err
+		}
+		if serial == shown.Base.Serial {
+			return shown, nil
+		}
+	}
+	snapshot, err := s.at.Load(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return s.plan(ctx, snapshot)
+}
+
 // locked is the part of a run that happens under the lock.
-func (e *Engine) locked(ctx context.Context, s session, h *held, first *state.Snapshot, result *Result) error {
-	snapshot, err := s.reload(ctx, first)
+func (e *Engine) locked(ctx context.Context, s session, h *held, result *Result) error {
+	shown := result.Plan
+	snapshot, err := s.reload(ctx, shown.Base)
 	if err != nil {
 		return err
 	}
-	if err := s.gained(first, snapshot); err != nil {
+	if err := s.gained(shown.Base, snapshot); err != nil {
 		return err
 	}
-	shown := result.Plan
 	p, err := s.plan(ctx, snapshot)
 	if p != nil { // also one that is refused is to be shown
 		result.Plan = p

@@ -109,6 +109,10 @@ type ApplyRequest struct {
 	// Retain is asked for the memory that outputs take (apply.Run.Retain); may be nil.
 	Retain func(ctx context.Context, bytes int64) error
 
+	// Plan is the plan that the caller made from the same arguments and showed. It decides
+	// whether the lock is taken; what runs is always planned again under the lock. If it is
+	// nil, or the state was written since, the engine makes it.
+	Plan *plan.Plan
 	// Expect is the changeset digest that must come out under the lock; another one
 	// is a PlanDriftError and nothing is called. "" expects nothing.
 	Expect string
@@ -128,6 +132,7 @@ type DestroyRequest struct {
 	Envs    []string // names of environments
 	// Parallelism is how many nodes are at work at once; 0 = the engine's.
 	Parallelism int
+	Plan        *plan.Plan // as in ApplyRequest
 	Expect      string
 	Gate        func(ctx context.Context, phase apply.Phase, p *plan.Plan) error
 }

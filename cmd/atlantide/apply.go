@@ -147,7 +147,11 @@ func (a *app) apply(cmd *cobra.Command, c *applyCommand, args []string) error {
 		return err
 	}
 	defer w.Close()
-	at, err := a.target(cmd.Context(), w.Project, &c.place, a.told(c.format.json))
+	return a.applyIn(cmd.Context(), c, w, e)
+}
+
+func (a *app) applyIn(ctx context.Context, c *applyCommand, w *workspace, e *evaluated) error {
+	at, err := a.target(ctx, w.Project, &c.place, a.told(c.format.json))
 	if err != nil {
 		return err
 	}
@@ -156,17 +160,17 @@ func (a *app) apply(cmd *cobra.Command, c *applyCommand, args []string) error {
 		return err
 	}
 	at.banner(a.told(c.format.json))
-	p, err := w.plan(cmd.Context(), e, &c.options, at)
+	p, err := w.plan(ctx, e, &c.options, at)
 	if err != nil {
 		return err
 	}
 	if p.refused == nil {
 		p.refused = p.Unsupported()
 	}
-	if done, err := a.beforeRun(cmd.Context(), c, p); done || err != nil {
+	if done, err := a.beforeRun(ctx, c, p); done || err != nil {
 		return err
 	}
-	return a.execute(cmd.Context(), c, w, at, p)
+	return a.execute(ctx, c, w, at, p)
 }
 
 // applied is what the command runs; of a deploy it is an artifact, whatever its name.
@@ -275,7 +279,7 @@ func (a *app) execute(ctx context.Context, c *applyCommand, w *workspace, at *ta
 	request := engine.ApplyRequest{
 		Compilation: p.evaluated.Compilation, Place: at.WithSecrets(p.session), Owner: at.owner(), Access: ambientAccess,
 		OnFailure: c.options.onFailure, Targets: c.options.targets, Replace: c.options.replace,
-		Report: c.deploys, Expect: c.run.expect,
+		Report: c.deploys, Plan: p.Plan, Expect: c.run.expect,
 	}
 	if request.Expect == "" && !c.allowDrift {
 		digest, err := p.digest()

@@ -9,12 +9,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
@@ -394,5 +396,53 @@ func TestProgress(t *testing.T) {
 	b.tell(apply.Event{Phase: "node_start", NodeID: "s:t.T:a"})
 	if told.Len() > 0 {
 		t.Errorf("%q is written where nobody looks", told.String())
+	}
+}
+
+// planCounter counts plans: each one asks the provider once to validate what is declared.
+type planCounter struct {
+	model.Provider
+	plans *atomic.Int64
+}
+
+func (p planCounter) Validate(ctx context.Context, nodes []*model.Request) error {
+	p.plans.Add(1)
+	return p.Provider.Validate(ctx, nodes)
+}
+
+type planCountingRegistry struct {
+	engine.Registry
+	plans *atomic.Int64
+}
+
+func (r planCountingRegistry) Provider(name string) (model.Provider, bool) {
+	p, ok := r.Registry.Provider(name)
+	return planCounter{p, r.plans}, ok
+}
+
+func TestPlansOfAnApply(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write(t, "infra.py", "from atlantide.providers.local import File\nFile('a', path='a')\n")
+	for _, tc := range []struct {
+		why  string
+		want int64
+	}{
+		{"the one that is shown and the one under the lock", 2},
+		{"with nothing left to do, only the one that is shown", 1},
+	} {
+		var plans atomic.Int64
+		withContents(t, func(a *app, w *workspace) error {
+			w.engine.Registry = planCountingRegistry{w.engine.Registry, &plans}
+			e, err := w.evaluate(t.Context(), &configFlags{}, a.newApply().Flags(), "infra.py")
+			if err != nil {
+				return err
+			}
+			c := &applyCommand{}
+			c.run.yes = true
+			return a.applyIn(t.Context(), c, w, e)
+		})
+		if got := plans.Load(); got != tc.want {
+			t.Errorf("%s: %d plans, want %d", tc.why, got, tc.want)
+		}
 	}
 }

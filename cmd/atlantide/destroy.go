@@ -130,7 +130,7 @@ func (a *app) runDestruction(ctx context.Context, c *destroyCommand, w *workspac
 	a.watch(w.engine, p.Plan)
 	started := time.Now()
 	result, err := w.engine.Destroy(ctx, engine.DestroyRequest{
-		Place: at.WithSecrets(p.session), Owner: at.owner(), Access: ambientAccess, Targets: c.targets, Envs: c.envs, Expect: digest,
+		Place: at.WithSecrets(p.session), Owner: at.owner(), Access: ambientAccess, Targets: c.targets, Envs: c.envs, Plan: p.Plan, Expect: digest,
 	})
 	if err != nil {
 		err = c.run.moved(err)

@@ -119,7 +119,7 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 	defer done()
 	result, err := r.Engine.Destroy(state.LimitLoad(working, limit), engine.DestroyRequest{
 		Place: r.placeOf(n), Owner: r.ownerOf(sc),
-		Expect: record.ChangesetDigest, Gate: n.gate(r), Parallelism: parallelism(&sc.stack.Spec),
+		Plan: pl.takePlan(), Expect: record.ChangesetDigest, Gate: n.gate(r), Parallelism: parallelism(&sc.stack.Spec),
 	})
 	r.recordResult(ctx, n, result, err)
 	if err != nil {

@@ -33,6 +33,14 @@ type planned struct {
 	plan        *plan.Plan
 }
 
+// takePlan hands the plan to a run and keeps no reference, so that the plan and its snapshot
+// can be freed before the state is read again after the run.
+func (pl *planned) takePlan() *plan.Plan {
+	p := pl.plan
+	pl.plan = nil
+	return p
+}
+
 // plan compiles and plans. Nothing is written and nothing is locked.
 func (r *Reconciler) plan(ctx context.Context, sc *scope) (*planned, error) {
 	var err error

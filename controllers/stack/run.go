@@ -37,7 +37,7 @@ func (r *Reconciler) apply(ctx context.Context, sc *scope, pl *planned, record *
 	defer done()
 	result, err := r.Engine.Apply(state.LimitLoad(working, limit), engine.ApplyRequest{
 		Compilation: pl.compilation, Place: r.placeOf(run),
-		Owner: r.ownerOf(sc), OnFailure: onFailure(sc.stack), Expect: record.ChangesetDigest, Gate: run.gate(r),
+		Owner: r.ownerOf(sc), OnFailure: onFailure(sc.stack), Plan: pl.takePlan(), Expect: record.ChangesetDigest, Gate: run.gate(r),
 		Parallelism: parallelism(&sc.stack.Spec), Retain: sc.room.retain,
 	})
 	r.recordResult(ctx, run, result, err)

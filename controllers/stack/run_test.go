@@ -1,11 +1,15 @@
 package stack
 
 import (
+	"context"
+	"sync/atomic"
 	"testing"
 
 	"github.com/onsi/gomega"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // A destroy takes its order from the rows, so depends_on has to reach them even when no
@@ -39,4 +43,24 @@ func TestEditOfDependsOnAloneIsWritten(t *testing.T) {
 		l.Expect(snapshot.Rows["default:local.File:b"].DependsOn).To(gomega.ConsistOf(c.want), c.why)
 		l.Expect(o.spent().since(before).ProviderCalls).To(gomega.BeZero(), c.why)
 	}
+}
+
+// planCounter counts plans: each one asks the provider once to validate what is declared.
+type planCounter struct {
+	providertest.Provider
+	plans *atomic.Int64
+}
+
+func (p planCounter) Validate(ctx context.Context, nodes []*model.Request) error {
+	p.plans.Add(1)
+	return p.Provider.Validate(ctx, nodes)
+}
+
+func TestARunMakesThreePlans(t *testing.T) {
+	t.Parallel()
+	l := newLand(t)
+	var plans atomic.Int64
+	l.operate(withProvider(func(p providertest.Provider) providertest.Provider { return planCounter{p, &plans} }))
+	l.applied(l.create(l.stackOf("greeting", variantA())))
+	l.Expect(plans.Load()).To(gomega.BeEquivalentTo(3), "the recorded one, one under the lock, one that finds nothing left")
 }

@@ -97,15 +97,13 @@ func (r *Reconciler) loadAfter(ctx context.Context, n *run) (*state.Snapshot, er
 // recordSize is what a plan takes while its record and its view are made.
 func recordSize(nodes int) int64 { return int64(nodes) * recordedNode }
 
-// roomForRun reserves what a run takes beside what it begins with, and lets go of its plan:
-// the run makes its own. It returns what a load of the run may take, which is in the place
-// of the one that was planned from.
+// roomForRun reserves what a run takes beside what it begins with. It returns how many
+// bytes the run may load if the state was written since it was planned.
 func (r *Reconciler) roomForRun(ctx context.Context, sc *scope, pl *planned) (limit int64, err error) {
 	nodes := int64(len(pl.plan.Changes))
 	holds := pl.compilation.HeapSize() + sc.room.of(forState)
 	running := holds + nodes*runNode + inWork(pl, parallelism(&sc.stack.Spec))
 	after := pl.compilation.HeapSize() + stateAfter(pl) + nodes*afterNode
-	pl.plan = nil
 	sc.room.drop(forPlan)
 	if err := sc.room.set(ctx, sc, forRun, max(running, after)-holds); err != nil {
 		return 0, err

@@ -73,6 +73,7 @@ func New(in Input) (*Plan, error) {
 	p := &Plan{
 		Compilation:    in.Compilation,
 		Graph:          in.Graph,
+		Base:           in.Snapshot,
 		Snapshot:       snapshot,
 		Moves:          moves,
 		Targets:        in.Targets,
@@ -177,7 +178,7 @@ func Destroy(in DestroyInput) (*Plan, error) {
 	for _, env := range in.Envs {
 		targets = append(targets, "--env "+env) // no id and no pattern of one
 	}
-	p := &Plan{Snapshot: snapshot, OnFailure: OnFailureHalt, Targets: targets, schemas: schemas, secrecy: NewSecrecy(schemas, nil, snapshot)}
+	p := &Plan{Base: snapshot, Snapshot: snapshot, OnFailure: OnFailureHalt, Targets: targets, schemas: schemas, secrecy: NewSecrecy(schemas, nil, snapshot)}
 	if p.Changes, err = Diff(DiffInput{Snapshot: snapshot, Schemas: schemas}); err != nil {
 		return nil, err
 	}

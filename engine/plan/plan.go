@@ -65,7 +65,8 @@ type Plan struct {
 	Changes     []Change        // every id of either side, sorted
 	Compilation *ir.Compilation // nil for a destroy
 	Graph       *graph.Graph    // of Compilation; nil for a destroy
-	Snapshot    *state.Snapshot // what was compared with, renamed rows moved
+	Base        *state.Snapshot // the state as it was read
+	Snapshot    *state.Snapshot // what was compared with: Base with renamed rows moved
 	Moves       *Moves          // rows that a run moves first; nil = none
 	Targets     []string        // patterns, as given
 	Replace     []string        // patterns, as given

@@ -168,7 +168,7 @@ func (w *world) doApply(ctx context.Context, s step) (outcome, error) {
 	}
 	res, err := w.engine.Apply(ctx, engine.ApplyRequest{
 		Compilation: compilation, Place: w.place(session), Owner: w.owner(), OnFailure: s.onFailure(),
-		Targets: s.Targets, Replace: s.Replace, Report: s.Op == opDeploy, Expect: expect,
+		Targets: s.Targets, Replace: s.Replace, Report: s.Op == opDeploy, Plan: p, Expect: expect,
 	})
 	if res != nil {
 		got.report = res.Report
