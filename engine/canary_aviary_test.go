@@ -160,7 +160,7 @@ func (a *aviary) sayPlan(where string, p *plan.Plan) {
 	for _, detail := range []plan.Detail{plan.DetailShort, plan.DetailFull} {
 		a.say(where+": text", p.TextWith(plan.TextOptions{Detail: detail, ShowUnchanged: true}))
 	}
-	a.say(where+": public text", p.PublicText())
+	a.say(where+": public text", p.TextWith(plan.TextOptions{Public: true}))
 	a.sayJSON(where+": payload", p.PayloadWithValues())
 	a.sayJSON(where+": public payload", p.PublicPayload())
 	body, err := p.Body()

@@ -25,16 +25,16 @@ var signs = map[Action]string{Create: "+", Update: "~", Replace: "±", Delete: "
 // a provider put into a value, no control character comes out, and no secret.
 func (p *Plan) Text() string { return p.TextWith(TextOptions{}) }
 
-// TextWith is Text as the options want it.
-func (p *Plan) TextWith(options TextOptions) string { return p.text(shown, options) }
-
-// PublicText is Text for everybody who may read the place where it is shown: a value
-// appears only if its field is declared printable, else a digest stands for it, by which
-// a change can be told (operator.md 1.11).
-func (p *Plan) PublicText() string { return p.text(veiled, TextOptions{}) }
-
 // TextOptions say how much a text tells, and how its parts stand out.
 type TextOptions struct {
+	// Public makes a text for everybody who may read the place where it is shown: a value
+	// appears only if its field is declared printable, else a digest stands for it, by which
+	// a change can be told (operator.md 1.11). It has a line a field at most.
+	Public bool
+	// MaxBytes bounds the text; 0 = no bound. If the whole plan does not fit, deletes and
+	// replaces get room first, then updates, then creates, and unchanged nodes none. The summary
+	// and a line that counts what was left out are always written: allow 512 bytes for them.
+	MaxBytes      int
 	Detail        Detail
 	ShowUnchanged bool // every unchanged node, however many there are
 	// Paint puts a part of the text into a style; nil = none. It keeps the characters.
@@ -68,7 +68,7 @@ const (
 // textWriter writes a plan; value shows what is not declared printable.
 type textWriter struct {
 	*Plan
-	strings.Builder
+	textBlocks
 	TextOptions
 
 	value func(any) string
@@ -81,8 +81,12 @@ func (w *textWriter) painted(part Part, text string) string {
 	return w.Paint(part, text)
 }
 
-func (p *Plan) text(value func(any) string, options TextOptions) string {
-	w := &textWriter{Plan: p, TextOptions: options, value: value}
+// TextWith is Text as the options want it.
+func (p *Plan) TextWith(options TextOptions) string {
+	w := &textWriter{Plan: p, TextOptions: options, value: shown}
+	if options.Public {
+		w.value = veiled
+	}
 	w.writeInputs()
 	w.writeNarrowing()
 	w.writeMoves()
@@ -90,6 +94,7 @@ func (p *Plan) text(value func(any) string, options TextOptions) string {
 	for _, group := range groups {
 		w.writeStack(group)
 	}
+	w.begin(blockSummary)
 	if len(groups) > 0 {
 		w.WriteByte('\n')
 	}
@@ -98,7 +103,7 @@ func (p *Plan) text(value func(any) string, options TextOptions) string {
 	fmt.Fprintf(w, "Plan: %s\n", summary)
 	w.writeOutputs()
 	w.writeVerdicts()
-	return w.String()
+	return w.within(options.MaxBytes, summary)
 }
 
 func (w *textWriter) writeInputs() {
@@ -110,11 +115,13 @@ func (w *textWriter) writeInputs() {
 		parts = append(parts, printable(name)+"="+w.value(value))
 	}
 	slices.Sort(parts)
+	w.begin(blockNote)
 	fmt.Fprintf(w, "inputs: %s\n", strings.Join(parts, ", "))
 }
 
 // writeNarrowing says what is left out, and of a whole plan nothing (T-091, T-096e).
 func (w *textWriter) writeNarrowing() {
+	w.begin(blockNote)
 	if len(w.Excluded) > 0 {
 		fmt.Fprintf(w, "envs: %s (of %s) — %s is not planned and will not change\n",
 			named(w.Compilation.EnvsSelected), named(w.Compilation.EnvsDeclared), named(w.Excluded))
@@ -153,6 +160,7 @@ func (w *textWriter) writeMoves() {
 	for _, from := range slices.Sorted(maps.Keys(w.Moves.From)) {
 		pairs = append(pairs, printable(from)+" is now "+printable(w.Moves.From[from]))
 	}
+	w.begin(blockNote)
 	fmt.Fprintf(w, "renamed: %s — keep the alias until a run with something to do records it\n", model.Listed(pairs, ", "))
 }
 
@@ -218,6 +226,7 @@ func StackRule(stack string) string {
 }
 
 func (w *textWriter) writeStack(changes []*Change) {
+	w.begin(blockStack)
 	fmt.Fprintln(w, w.painted(PartStack, StackRule(model.StackOf(changes[0].NodeID))))
 	unchanged := 0
 	for _, c := range changes {
@@ -232,11 +241,13 @@ func (w *textWriter) writeStack(changes []*Change) {
 		}
 	}
 	if fold {
+		w.begin(blockUnchanged)
 		fmt.Fprintf(w, "  %s\n", w.painted(PartNoop, fmt.Sprintf("= %d unchanged", unchanged)))
 	}
 }
 
 func (w *textWriter) writeChange(c *Change) {
+	w.begin(blockOf(c))
 	sign, action, part := signs[c.Action], string(c.Action), Part(c.Action)
 	var tags []string
 	if c.Conditional {
@@ -257,6 +268,9 @@ func (w *textWriter) writeChange(c *Change) {
 		fmt.Fprintf(w, "  [%s]", strings.Join(tags, ", "))
 	}
 	w.WriteByte('\n')
+	if c.Action == Replace {
+		w.begin(blockReplaceFields)
+	}
 	w.writeFields(c)
 }
 
@@ -290,7 +304,7 @@ func (w *textWriter) writeFields(c *Change) {
 	switch {
 	case slices.Equal(c.ChangedFields, []string{forcedField}):
 		w.WriteString("      on demand; nothing in it changed\n")
-	case w.Detail == DetailFull:
+	case w.Detail == DetailFull && !w.Public:
 		w.writePlaces(c)
 	default:
 		w.writeShort(c)
@@ -344,14 +358,18 @@ func (w *textWriter) writeOutputs() {
 	if len(outputs) == 0 && len(w.Outputs.Retired) == 0 {
 		return
 	}
+	w.begin(blockNote)
 	w.WriteString("\nOutputs:\n")
 	for _, o := range outputs {
+		w.begin(blockNote)
 		fmt.Fprintf(w, "  %s = %s\n", printable(o.Key), w.output(o))
 	}
 	for _, key := range w.Outputs.Retired {
+		w.begin(blockNote)
 		fmt.Fprintf(w, "  %s is retired\n", printable(key))
 	}
 	if keys := slices.Sorted(maps.Keys(w.Outputs.Set)); len(keys) > 0 && !w.HasPending() {
+		w.begin(blockNote)
 		fmt.Fprintf(w, "An apply records %s, which differ from what is committed.\n", printable(model.Listed(keys, ", ")))
 	}
 }
@@ -398,10 +416,12 @@ func (p *Plan) shownOutputs() []ir.Output {
 
 func (w *textWriter) writeVerdicts() {
 	warnings := slices.Concat(w.Warnings, w.Contradicted)
+	w.begin(blockVerdict)
 	if len(w.Violations) > 0 || len(warnings) > 0 {
 		w.WriteByte('\n')
 	}
 	for _, v := range w.Violations {
+		w.begin(blockVerdict)
 		verdict, part := "WARN", PartWarning
 		if v.Level == LevelMandatory {
 			verdict, part = "DENY", PartDenied
@@ -409,9 +429,11 @@ func (w *textWriter) writeVerdicts() {
 		fmt.Fprintf(w, "%s %s: %s\n", w.painted(part, "policy "+verdict), printable(v.Policy), message(v.Message))
 	}
 	if mandatory := len(w.Objections()); mandatory > 0 {
+		w.begin(blockVerdict)
 		fmt.Fprintln(w, w.painted(PartDenied, fmt.Sprintf("%d mandatory policy violation(s) block apply", mandatory)))
 	}
 	for _, warning := range warnings {
+		w.begin(blockVerdict)
 		fmt.Fprintf(w, "%s %s\n", w.painted(PartWarning, "warning:"), message(warning))
 	}
 }

@@ -148,7 +148,7 @@ func TestPublicViewHidesValues(t *testing.T) {
 	snapshot.Rows[fileID].Properties["content"] = "canary-of-a-row"
 	p := mustPlan(t, c, snapshot)
 
-	text := p.PublicText()
+	text := p.TextWith(plan.TextOptions{Public: true})
 	payload, err := model.EncodeJSON(p.PublicPayload())
 	if err != nil {
 		t.Fatal(err)

@@ -1,11 +1,9 @@
 package planview
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"sort"
-	"strings"
 
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -23,40 +21,14 @@ func contents(v View) (map[string]string, error) {
 		return nil, err
 	}
 	last := "\nDigest: " + v.Digest + "\n"
-	data := map[string]string{KeyText: fitText(v.Plan.PublicText(), maxText-len(last)) + last, KeyPayload: payload}
+	text := v.Plan.TextWith(plan.TextOptions{Public: true, MaxBytes: maxText - len(last)})
+	data := map[string]string{KeyText: text + last, KeyPayload: payload}
 	if v.Report != nil || v.Failed != "" {
 		if data[KeyRun], err = fit(runDocument(v), "nodes", maxRun); err != nil {
 			return nil, err
 		}
 	}
 	return data, nil
-}
-
-// fitText cuts a plan's text before the first change that does not fit, says how many
-// were left out and keeps the line that counts them.
-func fitText(text string, limit int) string {
-	if len(text) <= limit {
-		return text
-	}
-	const room = 512 // for the closing lines
-	var starts []int // of changes
-	at, closing := 0, ""
-	for line := range strings.SplitAfterSeq(text, "\n") {
-		if strings.HasPrefix(line, "  ") && !strings.HasPrefix(line, "      ") {
-			starts = append(starts, at)
-		}
-		if strings.HasPrefix(line, "Plan: ") {
-			closing = line
-		}
-		at += len(line)
-	}
-	kept := sort.Search(len(starts), func(i int) bool { return starts[i] > limit-room })
-	kept = max(kept-1, 0) // the last that starts in time may end too late
-	end := 0
-	if kept < len(starts) {
-		end = starts[kept]
-	}
-	return text[:end] + fmt.Sprintf("\n… %d more changes; the whole plan stands in the state store\n\n%s", len(starts)-kept, closing)
 }
 
 // fit encodes a document, with as many items of its list as there is room for and the

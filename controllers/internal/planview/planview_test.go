@@ -160,7 +160,7 @@ func TestContentsAreBounded(t *testing.T) {
 		}
 	}
 	shown := strings.Count(data[KeyText], "+ create")
-	if !strings.Contains(data[KeyText], fmt.Sprintf("… %d more changes", nodes-shown)) || !strings.Contains(data[KeyText], "Plan: 20000 to add") {
+	if !strings.Contains(data[KeyText], fmt.Sprintf("… not shown: %d to add\n", nodes-shown)) || !strings.Contains(data[KeyText], "Plan: 20000 to add") {
 		t.Errorf("the text shows %d of %d changes and closes with %q", shown, nodes, data[KeyText][len(data[KeyText])-120:])
 	}
 	var payload struct {
