@@ -19,6 +19,8 @@ import (
 
 // applyCommand is apply, and deploy, which is the apply of an artifact.
 type applyCommand struct {
+	*app
+
 	config  configFlags
 	place   stateFlags
 	options planFlags
@@ -30,8 +32,8 @@ type applyCommand struct {
 	deploys                      bool
 }
 
-func (a *app) newApply() *cobra.Command {
-	c := &applyCommand{}
+func newApply(a *app) *cobra.Command {
+	c := &applyCommand{app: a}
 	cmd := &cobra.Command{
 		Use:   "apply [OPTIONS] [CONFIG|FILE" + artifactSuffix + "]",
 		Short: "Show what would be done, ask, and do it",
@@ -40,7 +42,7 @@ func (a *app) newApply() *cobra.Command {
 		Args: arguments(0, "CONFIG"),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, args []string) error { return a.apply(cmd, c, args) },
+		RunE:                  func(cmd *cobra.Command, args []string) error { return c.apply(cmd, args) },
 	}
 	c.config.register(cmd)
 	c.place.registerLocking(cmd)
@@ -50,8 +52,8 @@ func (a *app) newApply() *cobra.Command {
 	return cmd
 }
 
-func (a *app) newDeploy() *cobra.Command {
-	c := &applyCommand{deploys: true}
+func newDeploy(a *app) *cobra.Command {
+	c := &applyCommand{app: a, deploys: true}
 	cmd := &cobra.Command{
 		Use:   "deploy [OPTIONS] ARTIFACT",
 		Short: "Show what an artifact would do, ask, and do it",
@@ -60,7 +62,7 @@ func (a *app) newDeploy() *cobra.Command {
 		Args: arguments(1, "ARTIFACT"),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, args []string) error { return a.apply(cmd, c, args) },
+		RunE:                  func(cmd *cobra.Command, args []string) error { return c.apply(cmd, args) },
 	}
 	c.place.registerLocking(cmd)
 	c.register(cmd)
@@ -138,28 +140,28 @@ func (f *runFlags) check() error {
 }
 
 // apply plans, shows the plan, asks, and runs it (cli.md 11).
-func (a *app) apply(cmd *cobra.Command, c *applyCommand, args []string) error {
+func (c *applyCommand) apply(cmd *cobra.Command, args []string) error {
 	if err := c.check(); err != nil {
 		return err
 	}
-	w, e, err := a.applied(cmd, c, args)
+	w, e, err := c.applied(cmd, args)
 	if err != nil {
 		return err
 	}
 	defer w.Close()
-	return a.applyIn(cmd.Context(), c, w, e)
+	return c.applyIn(cmd.Context(), w, e)
 }
 
-func (a *app) applyIn(ctx context.Context, c *applyCommand, w *workspace, e *evaluated) error {
-	at, err := a.target(ctx, w.Project, &c.place, a.told(c.format.json))
+func (c *applyCommand) applyIn(ctx context.Context, w *workspace, e *evaluated) error {
+	at, err := c.states.target(ctx, w.Project, &c.place, c.told(c.format.json))
 	if err != nil {
 		return err
 	}
 	defer at.close()
-	if err := a.configure(w.engine, w.Project, at.settings, c.run.most); err != nil {
+	if err := c.runs.configure(w.engine, w.Project, at.settings, c.run.most); err != nil {
 		return err
 	}
-	at.banner(a.told(c.format.json))
+	at.banner(c.told(c.format.json))
 	p, err := w.plan(ctx, e, &c.options, at)
 	if err != nil {
 		return err
@@ -167,18 +169,18 @@ func (a *app) applyIn(ctx context.Context, c *applyCommand, w *workspace, e *eva
 	if p.refused == nil {
 		p.refused = p.Unsupported()
 	}
-	if done, err := a.beforeRun(ctx, c, p); done || err != nil {
+	if done, err := c.beforeRun(ctx, p); done || err != nil {
 		return err
 	}
-	return a.execute(ctx, c, w, at, p)
+	return c.execute(ctx, w, at, p)
 }
 
 // applied is what the command runs; of a deploy it is an artifact, whatever its name.
-func (a *app) applied(cmd *cobra.Command, c *applyCommand, args []string) (*workspace, *evaluated, error) {
+func (c *applyCommand) applied(cmd *cobra.Command, args []string) (*workspace, *evaluated, error) {
 	if !c.deploys {
-		return a.subject(cmd, &c.config, args)
+		return c.projects.subject(cmd, &c.config, args)
 	}
-	w, err := a.open(cmd.Context())
+	w, err := c.projects.open(cmd.Context())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -191,7 +193,7 @@ func (a *app) applied(cmd *cobra.Command, c *applyCommand, args []string) (*work
 }
 
 // beforeRun shows the plan and reports whether that is all there is to do.
-func (a *app) beforeRun(ctx context.Context, c *applyCommand, p *planned) (done bool, err error) {
+func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, err error) {
 	nothing := p.refused == nil && !p.Runs()
 	var drifted error
 	if p.refused == nil {
@@ -204,7 +206,7 @@ func (a *app) beforeRun(ctx context.Context, c *applyCommand, p *planned) (done 
 		// A deploy reports also that there was nothing to do.
 		if p.refused != nil || c.dryRun || nothing && !c.deploys {
 			applied := false
-			if err := a.printPlanDocument(p, c.view.values, planDocument{DryRun: &c.dryRun, Applied: &applied}); err != nil {
+			if err := printPlanDocument(c.console, p, c.view.values, planDocument{DryRun: &c.dryRun, Applied: &applied}); err != nil {
 				return false, err
 			}
 			return true, p.exit(c.detailed)
@@ -213,11 +215,11 @@ func (a *app) beforeRun(ctx context.Context, c *applyCommand, p *planned) (done 
 			return false, nil
 		}
 		for _, warning := range p.evaluated.Warnings {
-			printWarning(a.err, warning)
+			printWarning(c.err, warning)
 		}
-		return false, a.askable(&c.run.confirmFlags, true)
+		return false, c.askable(&c.run.confirmFlags, true)
 	}
-	if err := a.printPlanText(p, &c.view); err != nil {
+	if err := printPlanText(c.console, p, &c.view); err != nil {
 		return false, err
 	}
 	switch {
@@ -226,12 +228,12 @@ func (a *app) beforeRun(ctx context.Context, c *applyCommand, p *planned) (done 
 	case drifted != nil:
 		return false, drifted
 	case c.dryRun:
-		if _, err := fmt.Fprintln(a.out, "(dry run — no changes made)"); err != nil {
+		if _, err := fmt.Fprintln(c.out, "(dry run — no changes made)"); err != nil {
 			return false, err
 		}
 		return true, p.exit(c.detailed)
 	case nothing && !c.deploys:
-		_, err := fmt.Fprintln(a.out, "nothing to apply")
+		_, err := fmt.Fprintln(c.out, "nothing to apply")
 		return true, err
 	case nothing:
 		return false, nil
@@ -240,7 +242,7 @@ func (a *app) beforeRun(ctx context.Context, c *applyCommand, p *planned) (done 
 	if !p.HasPending() {
 		question = "Record these outputs?"
 	}
-	return false, a.confirm(ctx, &c.run.confirmFlags, question)
+	return false, c.confirm(ctx, &c.run.confirmFlags, question)
 }
 
 var wholeDigest = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
@@ -265,17 +267,17 @@ func (p *planned) expected(digest, look string) error {
 }
 
 // nothingLeft is what is told when somebody else did meanwhile what was planned.
-func (a *app) nothingLeft(c *applyCommand, p *planned) error {
+func (c *applyCommand) nothingLeft(p *planned) error {
 	if c.format.json {
 		applied := false
-		return a.printPlanDocument(p, c.view.values, planDocument{DryRun: &c.dryRun, Applied: &applied})
+		return printPlanDocument(c.console, p, c.view.values, planDocument{DryRun: &c.dryRun, Applied: &applied})
 	}
-	_, err := fmt.Fprintln(a.out, "nothing to apply")
+	_, err := fmt.Fprintln(c.out, "nothing to apply")
 	return err
 }
 
 // execute runs the plan that was shown.
-func (a *app) execute(ctx context.Context, c *applyCommand, w *workspace, at *target, p *planned) error {
+func (c *applyCommand) execute(ctx context.Context, w *workspace, at *target, p *planned) error {
 	request := engine.ApplyRequest{
 		Compilation: p.evaluated.Compilation, Place: at.WithSecrets(p.session), Owner: at.owner(), Access: ambientAccess,
 		OnFailure: c.options.onFailure, Targets: c.options.targets, Replace: c.options.replace,
@@ -288,15 +290,15 @@ func (a *app) execute(ctx context.Context, c *applyCommand, w *workspace, at *ta
 		}
 		request.Expect = digest
 	}
-	a.writes = true
-	a.watch(w.engine, p.Plan)
+	c.runs.writes = true
+	c.runs.watch(w.engine, p.Plan)
 	started := time.Now()
 	result, err := w.engine.Apply(ctx, request)
 	if err != nil {
 		err = w.Renamed(c.run.moved(err), p.Config)
 	}
 	if err == nil && result.Report == nil {
-		return a.nothingLeft(c, p)
+		return c.nothingLeft(p)
 	}
-	return a.printRun(ctx, &ran{Report: result.Report, label: p.label, shown: p, took: time.Since(started)}, c.format.json, err)
+	return c.runs.printRun(ctx, &ran{Report: result.Report, label: p.label, shown: p, took: time.Since(started)}, c.format.json, err)
 }

@@ -369,8 +369,8 @@ func TestToldAfterAnInterrupt(t *testing.T) {
 		{"a run says itself what it did", run, true, "interrupted: rolled back"},
 		{"a question that was left", context.Canceled, false, "interrupted: nothing was changed"},
 	} {
-		a := &app{writes: c.writes}
-		if got := a.interrupted(c.err).Error(); got != c.want {
+		runs := &runMonitor{writes: c.writes}
+		if got := runs.interrupted(c.err).Error(); got != c.want {
 			t.Errorf("%q, want %q: %s", got, c.want, c.reason)
 		}
 	}
@@ -433,13 +433,13 @@ func TestPlansOfAnApply(t *testing.T) {
 		var plans atomic.Int64
 		withContents(t, func(a *app, w *workspace) error {
 			w.engine.Registry = planCountingRegistry{w.engine.Registry, &plans}
-			e, err := w.evaluate(t.Context(), &configFlags{}, a.newApply().Flags(), "infra.py")
+			e, err := w.evaluate(t.Context(), &configFlags{}, newApply(a).Flags(), "infra.py")
 			if err != nil {
 				return err
 			}
-			c := &applyCommand{}
+			c := &applyCommand{app: a}
 			c.run.yes = true
-			return a.applyIn(t.Context(), c, w, e)
+			return c.applyIn(t.Context(), w, e)
 		})
 		if got := plans.Load(); got != tc.want {
 			t.Errorf("%s: %d plans, want %d", tc.why, got, tc.want)

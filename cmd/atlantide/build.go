@@ -23,7 +23,7 @@ const shownHash = 12
 // defaultArtifact is what build writes unless it is told another name.
 const defaultArtifact = "out.atlas"
 
-func (a *app) newBuild() *cobra.Command {
+func newBuild(a *app) *cobra.Command {
 	config, format := &configFlags{}, &formatFlags{}
 	var to string
 	cmd := &cobra.Command{
@@ -39,7 +39,7 @@ func (a *app) newBuild() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			w, err := a.open(cmd.Context())
+			w, err := a.projects.open(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -52,7 +52,7 @@ func (a *app) newBuild() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.printBuilt(format.json, result, built)
+			return printBuilt(a.console, format.json, result, built)
 		},
 	}
 	config.register(cmd)
@@ -97,20 +97,20 @@ func newArtifactFile(name string, data []byte, a *ir.Artifact) *artifactFile {
 	return &artifactFile{name: name, checksum: hex.EncodeToString(sum[:]), bytes: len(data), Artifact: a}
 }
 
-func (a *app) printBuilt(asJSON bool, e *evaluated, built *artifactFile) error {
+func printBuilt(con *console, asJSON bool, e *evaluated, built *artifactFile) error {
 	if asJSON {
 		for _, warning := range e.Warnings {
-			printWarning(a.err, warning)
+			printWarning(con.err, warning)
 		}
 		document := built.document()
 		document.Config = e.Config
 		document.Diagnostics = diagnosticBodies(e.Warnings)
-		return printJSON(a.out, document)
+		return printJSON(con.out, document)
 	}
 	for _, warning := range e.Warnings {
-		printWarning(a.out, warning)
+		printWarning(con.out, warning)
 	}
-	return a.out.verdict("built", built.summary())
+	return con.out.verdict("built", built.summary())
 }
 
 // summary is the line of a built artifact (cli.md 15).

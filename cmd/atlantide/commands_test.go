@@ -31,6 +31,6 @@ func TestFlags(t *testing.T) {
 			list(below)
 		}
 	}
-	list(newApp(strings.NewReader(""), &bytes.Buffer{}, &bytes.Buffer{}).newRoot())
+	list(newRoot(newApp(strings.NewReader(""), &bytes.Buffer{}, &bytes.Buffer{})))
 	golden(t, "no folder", "testdata/commands.txt", told.String())
 }

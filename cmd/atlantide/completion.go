@@ -15,7 +15,7 @@ import (
 // completionShells are those that a completion script can be written for.
 var completionShells = []string{"bash", "fish", "powershell", "zsh"}
 
-func (a *app) newCompletion() *cobra.Command {
+func newCompletion(con *console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "completion [OPTIONS] SHELL",
 		Short: "Print the completion script of a shell",
@@ -28,32 +28,32 @@ func (a *app) newCompletion() *cobra.Command {
 			if !slices.Contains(completionShells, args[0]) {
 				return &usageError{cmd, notOneOf("SHELL", args[0], completionShells)}
 			}
-			return a.writeCompletion(cmd.Root(), args[0])
+			return writeCompletion(con, cmd.Root(), args[0])
 		},
 	}
 }
 
 // showCompletion prints the script of the user's shell.
-func (a *app) showCompletion(root *cobra.Command) error {
+func showCompletion(con *console, root *cobra.Command) error {
 	shell := filepath.Base(os.Getenv("SHELL"))
 	if !slices.Contains(completionShells, shell) {
 		return model.Errorf(model.AtlantideError, model.ClassUser,
 			"there is no completion for $SHELL '%s'; name a shell, as in 'atlantide completion bash'", sourcetree.Shown(shell))
 	}
-	return a.writeCompletion(root, shell)
+	return writeCompletion(con, root, shell)
 }
 
 // writeCompletion prints the script that completes command lines in one of the shells.
-func (a *app) writeCompletion(root *cobra.Command, shell string) error {
+func writeCompletion(con *console, root *cobra.Command, shell string) error {
 	switch shell {
 	case "bash":
-		return root.GenBashCompletionV2(a.out, true)
+		return root.GenBashCompletionV2(con.out, true)
 	case "fish":
-		return root.GenFishCompletion(a.out, true)
+		return root.GenFishCompletion(con.out, true)
 	case "powershell":
-		return root.GenPowerShellCompletionWithDesc(a.out)
+		return root.GenPowerShellCompletionWithDesc(con.out)
 	default:
-		return root.GenZshCompletion(a.out)
+		return root.GenZshCompletion(con.out)
 	}
 }
 

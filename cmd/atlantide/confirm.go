@@ -22,11 +22,11 @@ func (f *confirmFlags) register(cmd *cobra.Command) {
 }
 
 // askable is nil where the question can be put, or need not be (cli.md 7).
-func (a *app) askable(f *confirmFlags, asJSON bool) error {
+func (con *console) askable(f *confirmFlags, asJSON bool) error {
 	if f.yes {
 		return nil
 	}
-	_, person := terminal(a.in)
+	_, person := terminal(con.in)
 	switch {
 	case asJSON:
 		return model.Errorf(model.AtlantideError, model.ClassUser, "--json leaves nobody to ask, and nothing was done; give --confirm/-y")
@@ -38,20 +38,20 @@ func (a *app) askable(f *confirmFlags, asJSON bool) error {
 
 // confirm asks a question; any other answer than yes is an error. An interrupt ends the
 // wait.
-func (a *app) confirm(ctx context.Context, f *confirmFlags, question string) error {
-	if err := a.askable(f, false); err != nil || f.yes {
+func (con *console) confirm(ctx context.Context, f *confirmFlags, question string) error {
+	if err := con.askable(f, false); err != nil || f.yes {
 		return err
 	}
-	fmt.Fprintf(a.err, "%s [y/N]: ", safetext.Line(question))
+	fmt.Fprintf(con.err, "%s [y/N]: ", safetext.Line(question))
 	answers := make(chan string, 1)
 	go func() {
 		const longest = 64
-		line, _ := bufio.NewReader(io.LimitReader(a.in, longest)).ReadString('\n')
+		line, _ := bufio.NewReader(io.LimitReader(con.in, longest)).ReadString('\n')
 		answers <- line
 	}()
 	select {
 	case <-ctx.Done():
-		fmt.Fprintln(a.err)
+		fmt.Fprintln(con.err)
 		return context.Cause(ctx)
 	case line := <-answers:
 		switch strings.ToLower(strings.TrimSpace(line)) {
@@ -59,7 +59,7 @@ func (a *app) confirm(ctx context.Context, f *confirmFlags, question string) err
 			return nil
 		}
 		if !strings.HasSuffix(line, "\n") {
-			fmt.Fprintln(a.err)
+			fmt.Fprintln(con.err)
 		}
 		return errDeclined
 	}

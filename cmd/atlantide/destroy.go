@@ -16,14 +16,16 @@ import (
 
 // destroyCommand deletes from state alone.
 type destroyCommand struct {
+	*app
+
 	place         stateFlags
 	run           runFlags
 	targets, envs []string
 	dryRun        bool
 }
 
-func (a *app) newDestroy() *cobra.Command {
-	c := &destroyCommand{}
+func newDestroy(a *app) *cobra.Command {
+	c := &destroyCommand{app: a}
 	cmd := &cobra.Command{
 		Use:   "destroy [OPTIONS]",
 		Short: "Show everything that is recorded, ask, and delete it",
@@ -32,7 +34,7 @@ func (a *app) newDestroy() *cobra.Command {
 		Args: arguments(0),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, _ []string) error { return a.destroy(cmd.Context(), c) },
+		RunE:                  func(cmd *cobra.Command, _ []string) error { return c.destroy(cmd.Context()) },
 	}
 	flags := cmd.Flags()
 	flags.SortFlags = false
@@ -44,7 +46,7 @@ func (a *app) newDestroy() *cobra.Command {
 	return cmd
 }
 
-func (a *app) destroy(ctx context.Context, c *destroyCommand) error {
+func (c *destroyCommand) destroy(ctx context.Context) error {
 	if err := c.run.check(); err != nil {
 		return err
 	}
@@ -53,42 +55,42 @@ func (a *app) destroy(ctx context.Context, c *destroyCommand) error {
 			return model.Errorf(model.AtlantideError, model.ClassUser, "--env takes the name of an environment, not '%s'; --target takes a pattern", sourcetree.Shown(env))
 		}
 	}
-	w, err := a.open(ctx)
+	w, err := c.projects.open(ctx)
 	if err != nil {
 		return err
 	}
 	defer w.Close()
-	at, err := a.target(ctx, w.Project, &c.place, a.out)
+	at, err := c.states.target(ctx, w.Project, &c.place, c.out)
 	if err != nil {
 		return err
 	}
 	defer at.close()
-	if err := a.configure(w.engine, w.Project, at.settings, c.run.most); err != nil {
+	if err := c.runs.configure(w.engine, w.Project, at.settings, c.run.most); err != nil {
 		return err
 	}
-	at.banner(a.out)
-	p, err := a.destruction(ctx, c, w, at)
+	at.banner(c.out)
+	p, err := c.destruction(ctx, w, at)
 	if err != nil || p == nil {
 		return err
 	}
 	if c.dryRun {
-		_, err := fmt.Fprintln(a.out, "(dry run — no changes made)")
+		_, err := fmt.Fprintln(c.out, "(dry run — no changes made)")
 		return err
 	}
-	if err := a.confirm(ctx, &c.run.confirmFlags, "Destroy these resources?"); err != nil {
+	if err := c.confirm(ctx, &c.run.confirmFlags, "Destroy these resources?"); err != nil {
 		return err
 	}
-	return a.runDestruction(ctx, c, w, at, p)
+	return c.runDestruction(ctx, w, at, p)
 }
 
 // destruction shows what would be deleted; nil where that is nothing.
-func (a *app) destruction(ctx context.Context, c *destroyCommand, w *workspace, at *target) (*planned, error) {
+func (c *destroyCommand) destruction(ctx context.Context, w *workspace, at *target) (*planned, error) {
 	snapshot, err := at.Load(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if len(snapshot.Rows) == 0 && len(snapshot.Pending) == 0 && len(snapshot.Outputs) == 0 {
-		_, err := fmt.Fprintln(a.out, a.out.in(faint, "the state is empty; there is nothing to destroy"))
+		_, err := fmt.Fprintln(c.out, c.out.in(faint, "the state is empty; there is nothing to destroy"))
 		return nil, err
 	}
 	known, err := session(w.Project, at.given)
@@ -100,7 +102,7 @@ func (a *app) destruction(ctx context.Context, c *destroyCommand, w *workspace, 
 		return nil, refused
 	}
 	p := &planned{Plan: found, session: known, label: at.Label, refused: refused}
-	text := found.TextWith(plan.TextOptions{Paint: a.out.paint})
+	text := found.TextWith(plan.TextOptions{Paint: c.out.paint})
 	if len(c.targets)+len(c.envs) > 0 {
 		text = fmt.Sprintf("%d of %d recorded resource(s)\n", found.Summary().Delete, len(found.Changes)) + text
 	}
@@ -111,7 +113,7 @@ func (a *app) destruction(ctx context.Context, c *destroyCommand, w *workspace, 
 	if digest != "" {
 		text += "\ndigest: " + digest + "\n"
 	}
-	if _, err := fmt.Fprint(a.out, text); err != nil {
+	if _, err := fmt.Fprint(c.out, text); err != nil {
 		return nil, err
 	}
 	if refused != nil {
@@ -121,13 +123,13 @@ func (a *app) destruction(ctx context.Context, c *destroyCommand, w *workspace, 
 	return p, err
 }
 
-func (a *app) runDestruction(ctx context.Context, c *destroyCommand, w *workspace, at *target, p *planned) error {
+func (c *destroyCommand) runDestruction(ctx context.Context, w *workspace, at *target, p *planned) error {
 	digest, err := p.digest()
 	if err != nil {
 		return err
 	}
-	a.writes = true
-	a.watch(w.engine, p.Plan)
+	c.runs.writes = true
+	c.runs.watch(w.engine, p.Plan)
 	started := time.Now()
 	result, err := w.engine.Destroy(ctx, engine.DestroyRequest{
 		Place: at.WithSecrets(p.session), Owner: at.owner(), Access: ambientAccess, Targets: c.targets, Envs: c.envs, Plan: p.Plan, Expect: digest,
@@ -139,5 +141,5 @@ func (a *app) runDestruction(ctx context.Context, c *destroyCommand, w *workspac
 	if result != nil {
 		r.Report = result.Report
 	}
-	return a.printRun(ctx, r, false, err)
+	return c.runs.printRun(ctx, r, false, err)
 }

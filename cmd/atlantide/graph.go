@@ -24,7 +24,7 @@ const (
 
 var graphForms = []string{graphMermaid, graphDOT, graphSVG}
 
-func (a *app) newGraph() *cobra.Command {
+func newGraph(a *app) *cobra.Command {
 	config, place := &configFlags{}, &stateFlags{}
 	var form, to string
 	var withPlan bool
@@ -44,7 +44,7 @@ func (a *app) newGraph() *cobra.Command {
 			if !ok {
 				return notOneOf("--format", form, graphForms)
 			}
-			w, e, err := a.subject(cmd, config, args)
+			w, e, err := a.projects.subject(cmd, config, args)
 			if err != nil {
 				return err
 			}
@@ -55,7 +55,7 @@ func (a *app) newGraph() *cobra.Command {
 			var marks map[string]graph.Mark
 			var refused error
 			if withPlan {
-				if marks, refused = a.marks(cmd.Context(), w, e, place); marks == nil {
+				if marks, refused = planMarks(cmd.Context(), a, w, e, place); marks == nil {
 					return refused
 				}
 			}
@@ -63,7 +63,7 @@ func (a *app) newGraph() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := a.deliver(w, e, text, to, cmd.Flags().Changed("output")); err != nil {
+			if err := deliverGraph(a.console, w, e, text, to, cmd.Flags().Changed("output")); err != nil {
 				return err
 			}
 			return refused
@@ -100,9 +100,9 @@ func (w *workspace) render(ctx context.Context, e *evaluated, marks map[string]g
 	return render(ctx, g, marks)
 }
 
-// marks are what a plan would do. Of a plan that is refused they come beside the error.
-func (a *app) marks(ctx context.Context, w *workspace, e *evaluated, place *stateFlags) (map[string]graph.Mark, error) {
-	at, err := a.target(ctx, w.Project, place, a.err)
+// planMarks are what a plan would do. Of a plan that is refused they come beside the error.
+func planMarks(ctx context.Context, a *app, w *workspace, e *evaluated, place *stateFlags) (map[string]graph.Mark, error) {
+	at, err := a.states.target(ctx, w.Project, place, a.err)
 	if err != nil {
 		return nil, err
 	}
@@ -114,10 +114,10 @@ func (a *app) marks(ctx context.Context, w *workspace, e *evaluated, place *stat
 	return engine.Marks(p.Plan), p.refused
 }
 
-// deliver prints a text, or puts it into the file that was asked for.
-func (a *app) deliver(w *workspace, e *evaluated, text []byte, to string, toFile bool) error {
+// deliverGraph prints a text, or puts it into the file that was asked for.
+func deliverGraph(con *console, w *workspace, e *evaluated, text []byte, to string, toFile bool) error {
 	if !toFile {
-		_, err := a.out.Write(text)
+		_, err := con.out.Write(text)
 		return err
 	}
 	file, err := output(w.Project, "the graph", to, e.Config)
@@ -127,5 +127,5 @@ func (a *app) deliver(w *workspace, e *evaluated, text []byte, to string, toFile
 	if err := file.save(text); err != nil {
 		return err
 	}
-	return a.out.verdict("wrote", fmt.Sprintf("%s — %d nodes", oneLine(to), len(e.Document.Nodes)))
+	return con.out.verdict("wrote", fmt.Sprintf("%s — %d nodes", oneLine(to), len(e.Document.Nodes)))
 }

@@ -19,6 +19,8 @@ import (
 
 // importCommand takes resources that exist into the state.
 type importCommand struct {
+	*app
+
 	config configFlags
 	file   string
 	place  stateFlags
@@ -29,8 +31,8 @@ type importCommand struct {
 	dryRun, force, allowDrift, verbose bool
 }
 
-func (a *app) newImport() *cobra.Command {
-	c := &importCommand{}
+func newImport(a *app) *cobra.Command {
+	c := &importCommand{app: a}
 	cmd := &cobra.Command{
 		Use:   "import [OPTIONS] [NODE_ID] [EXTERNAL_ID]",
 		Short: "Record resources that exist and that the config declares",
@@ -40,7 +42,7 @@ func (a *app) newImport() *cobra.Command {
 		Args: arguments(0, "NODE_ID", "EXTERNAL_ID"),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, args []string) error { return a.imports(cmd, c, args) },
+		RunE:                  func(cmd *cobra.Command, args []string) error { return c.importResources(cmd, args) },
 	}
 	flags := cmd.Flags()
 	c.config.register(cmd)
@@ -71,7 +73,7 @@ func (c *importCommand) take(args []string) error {
 	return nil
 }
 
-func (a *app) imports(cmd *cobra.Command, c *importCommand, args []string) error {
+func (c *importCommand) importResources(cmd *cobra.Command, args []string) error {
 	if err := c.take(args); err != nil {
 		return err
 	}
@@ -79,22 +81,22 @@ func (a *app) imports(cmd *cobra.Command, c *importCommand, args []string) error
 	if cmd.Flags().Changed("config") {
 		config = []string{c.file}
 	}
-	w, e, err := a.subject(cmd, &c.config, config)
+	w, e, err := c.projects.subject(cmd, &c.config, config)
 	if err != nil {
 		return err
 	}
 	defer w.Close()
-	return a.importInto(cmd.Context(), c, w, e)
+	return c.importInto(cmd.Context(), w, e)
 }
 
-func (a *app) importInto(ctx context.Context, c *importCommand, w *workspace, e *evaluated) error {
-	told := a.told(c.format.json)
-	at, err := a.target(ctx, w.Project, &c.place, told)
+func (c *importCommand) importInto(ctx context.Context, w *workspace, e *evaluated) error {
+	told := c.told(c.format.json)
+	at, err := c.states.target(ctx, w.Project, &c.place, told)
 	if err != nil {
 		return err
 	}
 	defer at.close()
-	if err := a.configure(w.engine, w.Project, at.settings, 0); err != nil {
+	if err := c.runs.configure(w.engine, w.Project, at.settings, 0); err != nil {
 		return err
 	}
 	at.banner(told)
@@ -110,18 +112,18 @@ func (a *app) importInto(ctx context.Context, c *importCommand, w *workspace, e 
 		Node: c.node, ExternalID: c.external, IDField: c.idField, DryRun: c.dryRun, Force: c.force, AllowDrift: c.allowDrift,
 	}
 	if c.node == "" {
-		return a.listImportable(ctx, c, w, at, e, request)
+		return c.listImportable(ctx, w, at, e, request)
 	}
-	a.writes = !c.dryRun
+	c.runs.writes = !c.dryRun
 	report, failed := w.engine.Import(ctx, request)
 	if report == nil {
 		return w.Renamed(failed, e.Config)
 	}
 	i := &imported{ImportReport: report, label: at.Label, document: e.Document, dryRun: c.dryRun, verbose: c.verbose}
 	if c.format.json {
-		return a.printImport(ctx, i, e.Warnings, failed)
+		return printImport(ctx, c.console, i, e.Warnings, failed)
 	}
-	if _, err := fmt.Fprint(a.out, i.text(a.out)); err != nil {
+	if _, err := fmt.Fprint(c.out, i.text(c.out)); err != nil {
 		return err
 	}
 	if failed == nil && report.Refused > 0 {
@@ -146,7 +148,7 @@ type importableBody struct {
 }
 
 // listImportable tells what could be imported.
-func (a *app) listImportable(ctx context.Context, c *importCommand, w *workspace, at *target, e *evaluated, request engine.ImportRequest) error {
+func (c *importCommand) listImportable(ctx context.Context, w *workspace, at *target, e *evaluated, request engine.ImportRequest) error {
 	snapshot, err := at.Load(ctx)
 	if err != nil {
 		return err
@@ -157,10 +159,10 @@ func (a *app) listImportable(ctx context.Context, c *importCommand, w *workspace
 		for _, n := range nodes {
 			document.Importable = append(document.Importable, importableBody{n.NodeID, n.Type, n.IdentityField})
 		}
-		return printJSON(a.out, document)
+		return printJSON(c.out, document)
 	}
 	if len(nodes) == 0 {
-		_, err := fmt.Fprintln(a.out, a.out.in(faint, "the state records every resource that the config declares; there is nothing to import"))
+		_, err := fmt.Fprintln(c.out, c.out.in(faint, "the state records every resource that the config declares; there is nothing to import"))
 		return err
 	}
 	var text strings.Builder
@@ -172,7 +174,7 @@ func (a *app) listImportable(ctx context.Context, c *importCommand, w *workspace
 		text.WriteByte('\n')
 	}
 	fmt.Fprintf(&text, "\n%d to import\n", len(nodes))
-	_, err = fmt.Fprint(a.out, text.String())
+	_, err = fmt.Fprint(c.out, text.String())
 	return err
 }
 
@@ -254,7 +256,7 @@ type importDocument struct {
 }
 
 // printImport prints the document; failed is what ended the import before its end.
-func (a *app) printImport(ctx context.Context, i *imported, warnings []model.Diagnostic, failed error) error {
+func printImport(ctx context.Context, con *console, i *imported, warnings []model.Diagnostic, failed error) error {
 	document := importDocument{
 		SchemaVersion: schemaVersion, OK: true, ImportReport: *i.ImportReport, State: i.label, Diagnostics: diagnosticBodies(warnings),
 	}
@@ -278,7 +280,7 @@ func (a *app) printImport(ctx context.Context, i *imported, warnings []model.Dia
 		document.OK, document.Error = false, &body.Error
 		document.Diagnostics = append(body.Diagnostics, document.Diagnostics...)
 	}
-	if err := printJSON(a.out, document); err != nil {
+	if err := printJSON(con.out, document); err != nil {
 		return err
 	}
 	if failed != nil {

@@ -166,11 +166,12 @@ func TestImportOfWhatDiffers(t *testing.T) {
 			c := step.command
 			c.node, c.force, c.format.json = "local.File:*", true, form == formatJSON
 			stdout, stderr, code := withContents(t, func(a *app, w *workspace) error {
-				e, err := w.evaluate(t.Context(), &configFlags{}, a.newImport().Flags(), "infra.py")
+				e, err := w.evaluate(t.Context(), &configFlags{}, newImport(a).Flags(), "infra.py")
 				if err != nil {
 					return err
 				}
-				return a.importInto(t.Context(), &c, w, e)
+				c.app = a
+				return c.importInto(t.Context(), w, e)
 			})
 			if code != step.code || strings.Contains(stdout+stderr, "do-not-tell") || strings.Contains(stdout+stderr, "hunter2") || strings.Contains(stdout+stderr, "\x1b") {
 				t.Errorf("exit code %d, or a secret or a control character is told", code)

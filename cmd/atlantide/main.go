@@ -3,12 +3,13 @@
 // It owns flags, what is printed and exit codes; one file per command. It must never
 // know Kubernetes, and decides nothing that the engine's façade decides.
 //
-// The map: root.go (the global options), workspace.go (the project, its engine and its
-// secrets), target.go (the state that a command works on), config.go (what every command
-// does that evaluates a config), confirm.go (how is asked), runreport.go (what a run did),
-// state*.go (the state commands), save.go (how a file is written), report.go (how an error is
-// told), text.go and screen.go (to people), document.go, github.go and sarif.go (to programs),
-// log.go, completion.go.
+// The map: app.go (what commands share), console.go (the standard streams), monitor.go (what
+// follows a run), root.go (the global options), workspace.go (the project, its engine and its
+// secrets), target.go (the state that a command works on), config.go (what every command does
+// that evaluates a config), confirm.go (how is asked), runreport.go (what a run did), state*.go
+// (the state commands), save.go (how a file is written), report.go (how an error is told),
+// text.go and screen.go (to people), document.go, github.go and sarif.go (to programs), log.go,
+// completion.go.
 package main
 
 import (
@@ -71,7 +72,7 @@ func interrupts(signals <-chan os.Signal, cancel context.CancelFunc, told io.Wri
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	a := newApp(stdin, stdout, stderr)
 	args = twoDashes(args)
-	root := a.newRoot()
+	root := newRoot(a)
 	root.SetArgs(args)
 	root.SetIn(stdin)
 	root.SetOut(stdout)
@@ -90,29 +91,6 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 type silentError int
 
 func (e silentError) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
-
-// app is one run: what its commands share.
-type app struct {
-	in       io.Reader
-	out, err screen
-	globals  globalOptions
-	log      *logger
-	// writes: the command got so far that it may have changed something.
-	writes bool
-}
-
-func newApp(stdin io.Reader, stdout, stderr io.Writer) *app {
-	return &app{in: stdin, out: newScreen(stdout, os.Getenv), err: newScreen(stderr, os.Getenv), log: newLogger(stderr)}
-}
-
-// told is where everything goes that is not the result: beside a JSON document nothing
-// stands on stdout (cli.md 8).
-func (a *app) told(asJSON bool) screen {
-	if asJSON {
-		return a.err
-	}
-	return a.out
-}
 
 // twoDashes writes the documented short form "-var" as the long flag that it is.
 func twoDashes(args []string) []string {

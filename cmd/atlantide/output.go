@@ -20,6 +20,8 @@ import (
 
 // outputCommand prints what the state records of outputs.
 type outputCommand struct {
+	*app
+
 	place  stateFlags
 	format formatFlags
 	stack  string
@@ -28,8 +30,8 @@ type outputCommand struct {
 	name string // the output that was asked for; "" = all
 }
 
-func (a *app) newOutput() *cobra.Command {
-	c := &outputCommand{}
+func newOutput(a *app) *cobra.Command {
+	c := &outputCommand{app: a}
 	cmd := &cobra.Command{
 		Use:   "output [OPTIONS] [NAME]",
 		Short: "Print the recorded outputs, or the bare value of one",
@@ -39,7 +41,7 @@ func (a *app) newOutput() *cobra.Command {
 
 		DisableFlagsInUseLine: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			err := a.output(cmd.Context(), c, cmd.Flags(), args)
+			err := c.output(cmd.Context(), cmd.Flags(), args)
 			if err != nil && strings.EqualFold(c.format.format, formatGitHub) {
 				// Beside a result in this form, which goes into a file, an error is for people.
 				if unset := cmd.Flags().Set("format", formatText); unset != nil {
@@ -58,7 +60,7 @@ func (a *app) newOutput() *cobra.Command {
 	return cmd
 }
 
-func (a *app) output(ctx context.Context, c *outputCommand, flags *pflag.FlagSet, args []string) error {
+func (c *outputCommand) output(ctx context.Context, flags *pflag.FlagSet, args []string) error {
 	format, err := c.format.chosen(flags)
 	if err != nil {
 		return err
@@ -68,15 +70,15 @@ func (a *app) output(ctx context.Context, c *outputCommand, flags *pflag.FlagSet
 			return model.Errorf(model.AtlantideError, model.ClassUser, "the name of the output is empty")
 		}
 	}
-	p, err := a.project()
+	p, err := c.projects.project()
 	if err != nil {
 		return err
 	}
-	told := a.err
+	told := c.err
 	if format == formatText && c.name == "" {
-		told = a.out
+		told = c.out
 	}
-	at, err := a.target(ctx, p, &c.place, told)
+	at, err := c.states.target(ctx, p, &c.place, told)
 	if err != nil {
 		return err
 	}
@@ -98,15 +100,15 @@ func (a *app) output(ctx context.Context, c *outputCommand, flags *pflag.FlagSet
 	}
 	switch format {
 	case formatText:
-		return a.printOutputs(c, recorded, snapshot.Outputs)
+		return c.printOutputs(recorded, snapshot.Outputs)
 	case formatJSON:
-		return a.printOutputDocument(c, recorded, at.Label)
+		return c.printOutputDocument(recorded, at.Label)
 	}
 	text, err := assignments(format, recorded)
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprint(a.out, a.out.raw(text))
+	_, err = fmt.Fprint(c.out, c.out.raw(text))
 	return err
 }
 
@@ -198,11 +200,11 @@ func (c *outputCommand) values(p *project.Project, at *target, outputs map[strin
 
 // printOutputs prints all of a list, or the bare value of the one that was asked for: what
 // reads it gets it as it is.
-func (a *app) printOutputs(c *outputCommand, recorded []recordedOutput, all map[string]state.Output) error {
+func (c *outputCommand) printOutputs(recorded []recordedOutput, all map[string]state.Output) error {
 	if c.name != "" {
 		text, err := bare(recorded[0].value)
 		if err == nil {
-			_, err = fmt.Fprintln(a.out, a.out.raw(text))
+			_, err = fmt.Fprintln(c.out, c.out.raw(text))
 		}
 		return err
 	}
@@ -211,7 +213,7 @@ func (a *app) printOutputs(c *outputCommand, recorded []recordedOutput, all map[
 		if len(all) > 0 {
 			text += " of the stack '" + sourcetree.Shown(c.stack) + "', only of others"
 		}
-		_, err := fmt.Fprintln(a.out, a.out.in(faint, text))
+		_, err := fmt.Fprintln(c.out, c.out.in(faint, text))
 		return err
 	}
 	var text strings.Builder
@@ -222,7 +224,7 @@ func (a *app) printOutputs(c *outputCommand, recorded []recordedOutput, all map[
 		}
 		text.WriteString(oneLine(out.key) + " = " + value + "\n")
 	}
-	_, err := fmt.Fprint(a.out, text.String())
+	_, err := fmt.Fprint(c.out, text.String())
 	return err
 }
 
@@ -252,7 +254,7 @@ type outputDocument struct {
 	State         string          `json:"state"`
 }
 
-func (a *app) printOutputDocument(c *outputCommand, recorded []recordedOutput, label string) error {
+func (c *outputCommand) printOutputDocument(recorded []recordedOutput, label string) error {
 	values := make(map[string]json.RawMessage, len(recorded))
 	for _, out := range recorded {
 		data, err := encoded(out.value)
@@ -263,7 +265,7 @@ func (a *app) printOutputDocument(c *outputCommand, recorded []recordedOutput, l
 	}
 	if c.name != "" {
 		key := recorded[0].key
-		return printJSON(a.out, outputDocument{SchemaVersion: schemaVersion, OK: true, Name: key, Value: values[key], State: label})
+		return printJSON(c.out, outputDocument{SchemaVersion: schemaVersion, OK: true, Name: key, Value: values[key], State: label})
 	}
-	return printJSON(a.out, outputsDocument{SchemaVersion: schemaVersion, OK: true, Outputs: values, State: label})
+	return printJSON(c.out, outputsDocument{SchemaVersion: schemaVersion, OK: true, Outputs: values, State: label})
 }

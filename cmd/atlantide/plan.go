@@ -19,6 +19,8 @@ import (
 
 // planCommand shows what would be done.
 type planCommand struct {
+	*app
+
 	config   configFlags
 	place    stateFlags
 	options  planFlags
@@ -27,8 +29,8 @@ type planCommand struct {
 	detailed bool
 }
 
-func (a *app) newPlan() *cobra.Command {
-	c := &planCommand{}
+func newPlan(a *app) *cobra.Command {
+	c := &planCommand{app: a}
 	cmd := &cobra.Command{
 		Use:   "plan [OPTIONS] [CONFIG|FILE" + artifactSuffix + "]",
 		Short: "Show what would be done; takes no lock, writes nothing",
@@ -37,7 +39,7 @@ func (a *app) newPlan() *cobra.Command {
 		Args: arguments(0, "CONFIG"),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, args []string) error { return a.showPlan(cmd, c, args) },
+		RunE:                  func(cmd *cobra.Command, args []string) error { return c.showPlan(cmd, args) },
 	}
 	c.config.register(cmd)
 	c.place.register(cmd)
@@ -48,7 +50,7 @@ func (a *app) newPlan() *cobra.Command {
 	return cmd
 }
 
-func (a *app) showPlan(cmd *cobra.Command, c *planCommand, args []string) error {
+func (c *planCommand) showPlan(cmd *cobra.Command, args []string) error {
 	if err := c.options.check(); err != nil {
 		return err
 	}
@@ -59,12 +61,12 @@ func (a *app) showPlan(cmd *cobra.Command, c *planCommand, args []string) error 
 	if err != nil {
 		return err
 	}
-	w, err := a.open(cmd.Context())
+	w, err := c.projects.open(cmd.Context())
 	if err != nil {
 		return err
 	}
 	defer w.Close()
-	at, err := a.target(cmd.Context(), w.Project, &c.place, a.told(c.format.json))
+	at, err := c.states.target(cmd.Context(), w.Project, &c.place, c.told(c.format.json))
 	if err != nil {
 		return err
 	}
@@ -75,16 +77,16 @@ func (a *app) showPlan(cmd *cobra.Command, c *planCommand, args []string) error 
 	if err != nil {
 		return err
 	}
-	at.banner(a.told(c.format.json))
+	at.banner(c.told(c.format.json))
 	p, err := w.plan(cmd.Context(), e, &c.options, at)
 	if p == nil {
 		return err
 	}
-	if err := a.printPlan(p, &c.view, c.format.json); err != nil {
+	if err := printPlan(c.console, p, &c.view, c.format.json); err != nil {
 		return err
 	}
 	if err := p.Unsupported(); err != nil {
-		a.told(c.format.json).message("warning:", note, "an apply of this plan is refused: "+err.Error())
+		c.told(c.format.json).message("warning:", note, "an apply of this plan is refused: "+err.Error())
 	}
 	return p.exit(c.detailed)
 }
@@ -128,12 +130,12 @@ const artifactSuffix = ".atlas"
 
 // subject opens the workspace and evaluates what a command names. The caller closes the
 // workspace.
-func (a *app) subject(cmd *cobra.Command, config *configFlags, args []string) (*workspace, *evaluated, error) {
+func (o *projectOpener) subject(cmd *cobra.Command, config *configFlags, args []string) (*workspace, *evaluated, error) {
 	given, err := argument(args)
 	if err != nil {
 		return nil, nil, err
 	}
-	w, err := a.open(cmd.Context())
+	w, err := o.open(cmd.Context())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -290,30 +292,30 @@ func denied(p *plan.Plan) error {
 }
 
 // printPlan shows a plan; the error of one that is refused is the command's.
-func (a *app) printPlan(p *planned, view *planView, asJSON bool) error {
+func printPlan(con *console, p *planned, view *planView, asJSON bool) error {
 	if asJSON {
-		return a.printPlanDocument(p, view.values, planDocument{})
+		return printPlanDocument(con, p, view.values, planDocument{})
 	}
-	if err := a.printPlanText(p, view); err != nil {
+	if err := printPlanText(con, p, view); err != nil {
 		return err
 	}
 	return p.refused
 }
 
 // printPlanText shows a plan to people.
-func (a *app) printPlanText(p *planned, view *planView) error {
+func printPlanText(con *console, p *planned, view *planView) error {
 	digest, err := p.digest()
 	if err != nil {
 		return err
 	}
 	for _, warning := range p.evaluated.Warnings {
-		printWarning(a.out, warning)
+		printWarning(con.out, warning)
 	}
-	text := p.TextWith(plan.TextOptions{Detail: view.detail(a.out), ShowUnchanged: view.showUnchanged, Paint: a.out.paint})
+	text := p.TextWith(plan.TextOptions{Detail: view.detail(con.out), ShowUnchanged: view.showUnchanged, Paint: con.out.paint})
 	if digest != "" {
 		text += "\ndigest: " + digest + "\n"
 	}
-	if _, err = fmt.Fprint(a.out, text); err != nil {
+	if _, err = fmt.Fprint(con.out, text); err != nil {
 		return err
 	}
 	if ids := p.unconfirmed(); len(ids) > 0 {
@@ -321,7 +323,7 @@ func (a *app) printPlanText(p *planned, view *planView) error {
 		if p.holder != "" {
 			run = "the run '" + oneLine(p.holder) + "' holds the lock and has not yet"
 		}
-		a.out.message("note:", note, fmt.Sprintf("%s confirmed %d resource(s), which may exist: %s", run, len(ids), model.Listed(ids, ", ")))
+		con.out.message("note:", note, fmt.Sprintf("%s confirmed %d resource(s), which may exist: %s", run, len(ids), model.Listed(ids, ", ")))
 	}
 	return nil
 }

@@ -256,7 +256,7 @@ func planAgainst(t *testing.T, was, is string, view planView, asJSON, detailed b
 	t.Helper()
 	var out, errs bytes.Buffer
 	a := newApp(strings.NewReader(""), &out, &errs)
-	w, err := a.open(t.Context())
+	w, err := a.projects.open(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -284,7 +284,7 @@ func planAgainst(t *testing.T, was, is string, view planView, asJSON, detailed b
 	}
 	view.values = asJSON
 	shown := &planned{evaluated: e, Plan: p, label: "atlantide.db", refused: refused}
-	if err = a.printPlan(shown, &view, asJSON); err == nil {
+	if err = printPlan(a.console, shown, &view, asJSON); err == nil {
 		err = shown.exit(detailed)
 	}
 	var exit silentError
@@ -294,7 +294,7 @@ func planAgainst(t *testing.T, was, is string, view planView, asJSON, detailed b
 	case errors.As(err, &exit):
 		code = int(exit)
 	default:
-		code = a.fail(t.Context(), a.newPlan(), nil, err)
+		code = a.fail(t.Context(), newPlan(a), nil, err)
 	}
 	return out.String(), errs.String(), code
 }

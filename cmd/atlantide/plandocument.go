@@ -31,13 +31,13 @@ type planDocument struct {
 
 // printPlanDocument prints a plan; of further, what a plan alone does not say is taken. A
 // plan that is refused ends the command.
-func (a *app) printPlanDocument(p *planned, values bool, further planDocument) error {
+func printPlanDocument(con *console, p *planned, values bool, further planDocument) error {
 	digest, err := p.digest()
 	if err != nil {
 		return err
 	}
 	for _, warning := range p.evaluated.Warnings {
-		printWarning(a.err, warning)
+		printWarning(con.err, warning)
 	}
 	payload := p.Payload()
 	if values {
@@ -55,7 +55,7 @@ func (a *app) printPlanDocument(p *planned, values bool, further planDocument) e
 		document.OK, document.Error = false, &failed.Error
 		document.Diagnostics = append(failed.Diagnostics, document.Diagnostics...)
 	}
-	if err := printJSON(a.out, document); err != nil {
+	if err := printJSON(con.out, document); err != nil {
 		return err
 	}
 	if p.refused != nil {

@@ -19,6 +19,8 @@ import (
 
 // refreshCommand reads what the state records and compares.
 type refreshCommand struct {
+	*app
+
 	place  stateFlags
 	run    runFlags
 	format formatFlags
@@ -26,8 +28,8 @@ type refreshCommand struct {
 	write, prune, detailed, verbose bool
 }
 
-func (a *app) newRefresh() *cobra.Command {
-	c := &refreshCommand{}
+func newRefresh(a *app) *cobra.Command {
+	c := &refreshCommand{app: a}
 	cmd := &cobra.Command{
 		Use:   "refresh [OPTIONS]",
 		Short: "Read every recorded resource, and show what differs from the state",
@@ -36,7 +38,7 @@ func (a *app) newRefresh() *cobra.Command {
 		Args: arguments(0),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, _ []string) error { return a.refresh(cmd.Context(), c) },
+		RunE:                  func(cmd *cobra.Command, _ []string) error { return c.refresh(cmd.Context()) },
 	}
 	flags := cmd.Flags()
 	flags.SortFlags = false
@@ -59,45 +61,45 @@ func (c *refreshCommand) check() error {
 	return c.run.check()
 }
 
-func (a *app) refresh(ctx context.Context, c *refreshCommand) error {
+func (c *refreshCommand) refresh(ctx context.Context) error {
 	if err := c.check(); err != nil {
 		return err
 	}
-	w, err := a.open(ctx)
+	w, err := c.projects.open(ctx)
 	if err != nil {
 		return err
 	}
 	defer w.Close()
-	return a.refreshIn(ctx, c, w)
+	return c.refreshIn(ctx, w)
 }
 
-func (a *app) refreshIn(ctx context.Context, c *refreshCommand, w *workspace) error {
-	at, err := a.target(ctx, w.Project, &c.place, a.told(c.format.json))
+func (c *refreshCommand) refreshIn(ctx context.Context, w *workspace) error {
+	at, err := c.states.target(ctx, w.Project, &c.place, c.told(c.format.json))
 	if err != nil {
 		return err
 	}
 	defer at.close()
-	if err := a.configure(w.engine, w.Project, at.settings, c.run.most); err != nil {
+	if err := c.runs.configure(w.engine, w.Project, at.settings, c.run.most); err != nil {
 		return err
 	}
-	at.banner(a.told(c.format.json))
+	at.banner(c.told(c.format.json))
 	snapshot, err := at.Load(ctx)
 	if err != nil {
 		return err
 	}
 	if len(snapshot.Rows) == 0 && !c.format.json {
-		_, err := fmt.Fprintln(a.out, a.out.in(faint, "the state records no resource; there is nothing to refresh"))
+		_, err := fmt.Fprintln(c.out, c.out.in(faint, "the state records no resource; there is nothing to refresh"))
 		return err
 	}
-	a.writes = c.write
+	c.runs.writes = c.write
 	drift, failed := c.read(ctx, w, at, snapshot)
 	if drift == nil {
 		return failed
 	}
 	r := &refreshed{Drift: drift, label: at.Label, wrote: c.write, verbose: c.verbose}
 	if c.format.json {
-		err = a.printDrift(ctx, r, failed)
-	} else if _, err = fmt.Fprint(a.out, r.text(a.out, failed)); err == nil {
+		err = printDrift(ctx, c.console, r, failed)
+	} else if _, err = fmt.Fprint(c.out, r.text(c.out, failed)); err == nil {
 		err = failed
 	}
 	if err == nil && c.detailed && drift.Drift {
@@ -234,7 +236,7 @@ type driftDocument struct {
 	Diagnostics   []diagnosticBody  `json:"diagnostics,omitempty"`
 }
 
-func (a *app) printDrift(ctx context.Context, r *refreshed, failed error) error {
+func printDrift(ctx context.Context, con *console, r *refreshed, failed error) error {
 	document := driftDocument{SchemaVersion: schemaVersion, OK: failed == nil, Drift: r.Drift.Drift, State: r.label, Nodes: []apply.NodeDrift{}}
 	for _, n := range r.Nodes {
 		changed := make(map[string]apply.FieldDrift, len(n.Changed))
@@ -249,11 +251,11 @@ func (a *app) printDrift(ctx context.Context, r *refreshed, failed error) error 
 		document.Nodes = append(document.Nodes, n)
 	}
 	if failed == nil {
-		return printJSON(a.out, document)
+		return printJSON(con.out, document)
 	}
 	body := failure(failed)
 	document.Error, document.Diagnostics = &body.Error, body.Diagnostics
-	if err := printJSON(a.out, document); err != nil {
+	if err := printJSON(con.out, document); err != nil {
 		return err
 	}
 	return failing(ctx)

@@ -52,11 +52,11 @@ func inRecordedFolder(t *testing.T) string {
 func recordedState(t *testing.T) *state.Snapshot {
 	t.Helper()
 	a := newApp(strings.NewReader(""), &bytes.Buffer{}, &bytes.Buffer{})
-	p, err := a.project()
+	p, err := a.projects.project()
 	if err != nil {
 		t.Fatal(err)
 	}
-	at, err := a.target(t.Context(), p, &stateFlags{}, a.err)
+	at, err := a.states.target(t.Context(), p, &stateFlags{}, a.err)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -206,11 +206,11 @@ func TestContentChangedElsewhere(t *testing.T) {
 func TestRefreshAndTheLock(t *testing.T) {
 	inRecordedFolder(t)
 	a := newApp(strings.NewReader(""), &bytes.Buffer{}, &bytes.Buffer{})
-	p, err := a.project()
+	p, err := a.projects.project()
 	if err != nil {
 		t.Fatal(err)
 	}
-	at, err := a.target(t.Context(), p, &stateFlags{}, a.err)
+	at, err := a.states.target(t.Context(), p, &stateFlags{}, a.err)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -263,7 +263,7 @@ func withContents(t *testing.T, work func(a *app, w *workspace) error) (stdout, 
 	t.Helper()
 	var out, errs bytes.Buffer
 	a := newApp(strings.NewReader(""), &out, &errs)
-	w, err := a.open(t.Context())
+	w, err := a.projects.open(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -302,7 +302,10 @@ func TestRefreshOfInputs(t *testing.T) {
 	write(t, "out/page.txt", "line\x1b[2J\n"+strings.Repeat("x", 100))
 	for _, form := range []string{formatText, formatJSON} {
 		c := &refreshCommand{detailed: true, write: form == formatJSON, format: formatFlags{json: form == formatJSON}}
-		stdout, stderr, code := withContents(t, func(a *app, w *workspace) error { return a.refreshIn(t.Context(), c, w) })
+		stdout, stderr, code := withContents(t, func(a *app, w *workspace) error {
+			c.app = a
+			return c.refreshIn(t.Context(), w)
+		})
 		if code != exitPending || strings.Contains(stdout+stderr, "do-not-tell") || strings.Contains(stdout+stderr, "hunter2") || strings.Contains(stdout+stderr, "\x1b") {
 			t.Errorf("exit code %d, a secret or a control character is told", code)
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
 // The forms in which a command tells what it found.
@@ -101,15 +100,15 @@ func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err e
 			return exitOK
 		}
 	}
-	if errors.Is(err, syscall.EPIPE) || !a.writes && errors.Is(context.Cause(ctx), errUnread) {
+	if errors.Is(err, syscall.EPIPE) || !a.runs.writes && errors.Is(context.Cause(ctx), errUnread) {
 		return exitUnread // as "plan | head" expects it
 	}
 	code := exitError
 	if ctx.Err() != nil {
 		code = exitInterrupted
-		err = a.interrupted(err)
+		err = a.runs.interrupted(err)
 	}
-	if told := a.tell(requestedFormat(cmd, args, err), err); told != nil {
+	if told := tellError(a.console, requestedFormat(cmd, args, err), err); told != nil {
 		printError(a.err, told)
 	}
 	if usage, ok := errors.AsType[*usageError](err); ok {
@@ -121,34 +120,20 @@ func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err e
 	return code
 }
 
-// interrupted is how an interrupt is told that ended a command in the middle. A run says
-// itself what it undid, and a failure of its own stays what it is.
-func (a *app) interrupted(err error) error {
-	waited := !a.writes && errors.Is(err, state.ErrUnavailable) // which says nothing once it was cut short
-	if model.IsKind(err, model.InterruptedRunError) || !waited && !errors.Is(err, context.Canceled) {
-		return err
-	}
-	message := "interrupted: nothing was changed"
-	if a.writes {
-		message = "interrupted: " + err.Error()
-	}
-	return &model.Error{Kind: model.InterruptedRunError, Class: model.ClassUser, Message: message, Cause: err}
-}
-
-// tell writes an error. Its own error is that it could not be written.
-func (a *app) tell(format string, err error) error {
+// tellError writes an error. Its own error is that it could not be written.
+func tellError(con *console, format string, err error) error {
 	switch format {
 	case formatJSON:
-		return printJSON(a.out, failure(err))
+		return printJSON(con.out, failure(err))
 	case formatGitHub:
-		return printGitHub(a.out, here(), model.Diagnostics(typed(err)))
+		return printGitHub(con.out, here(), model.Diagnostics(typed(err)))
 	case formatSARIF:
-		return printSARIF(a.out, here(), model.Diagnostics(typed(err)), false)
+		return printSARIF(con.out, here(), model.Diagnostics(typed(err)), false)
 	}
 	if typed(err).Kind == model.InterruptedRunError {
-		a.err.message("interrupted:", bad, strings.TrimPrefix(typed(err).Message, "interrupted: "))
+		con.err.message("interrupted:", bad, strings.TrimPrefix(typed(err).Message, "interrupted: "))
 		return nil
 	}
-	printError(a.err, err)
+	printError(con.err, err)
 	return nil
 }

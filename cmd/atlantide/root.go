@@ -32,7 +32,7 @@ type globalOptions struct {
 	showCompletion      bool
 }
 
-func (a *app) newRoot() *cobra.Command {
+func newRoot(a *app) *cobra.Command {
 	root := &cobra.Command{
 		Use:              "atlantide [OPTIONS] COMMAND [ARGUMENTS]",
 		Short:            "Infrastructure in Atlas-lang: plan it and apply it, without a cluster",
@@ -48,7 +48,7 @@ func (a *app) newRoot() *cobra.Command {
 		case len(args) > 0:
 			return &usageError{cmd, unknownCommand(cmd, args[0])}
 		case a.globals.showCompletion:
-			return a.showCompletion(cmd)
+			return showCompletion(a.console, cmd)
 		}
 		return &usageError{cmd, errors.New("name a command")}
 	}
@@ -63,8 +63,8 @@ func (a *app) newRoot() *cobra.Command {
 	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error { return a.begin(cmd, root.Flags()) }
 	root.CompletionOptions.DisableDefaultCmd = true
 	root.SetHelpCommand(newHelp())
-	root.AddCommand(a.newRefresh(), a.newImport(), a.newOutput())
-	root.AddCommand(a.newValidate(), a.newPlan(), a.newApply(), a.newDestroy(), a.newGraph(), a.newBuild(), a.newVerify(), a.newDeploy(), a.newState(), a.newSecret(), a.newCompletion())
+	root.AddCommand(newRefresh(a), newImport(a), newOutput(a))
+	root.AddCommand(newValidate(a), newPlan(a), newApply(a), newDestroy(a), newGraph(a), newBuild(a), newVerify(a), newDeploy(a), newState(a), newSecret(a), newCompletion(a.console))
 	return root
 }
 
@@ -151,7 +151,7 @@ func newHelp() *cobra.Command {
 
 // begin takes the global options before a command runs.
 func (a *app) begin(cmd *cobra.Command, flags *pflag.FlagSet) error {
-	g := &a.globals
+	g := a.globals
 	if !flags.Changed("debug") {
 		on, err := truth(os.Getenv(envDebug))
 		if err != nil {

@@ -26,18 +26,18 @@ type ran struct {
 }
 
 // printRun tells what a run did; failed is its error, which is the command's.
-func (a *app) printRun(ctx context.Context, r *ran, asJSON bool, failed error) error {
+func (m *runMonitor) printRun(ctx context.Context, r *ran, asJSON bool, failed error) error {
 	if asJSON {
-		return a.printRunDocument(ctx, r, failed)
+		return m.printRunDocument(ctx, r, failed)
 	}
 	if r.Report == nil {
 		return failed
 	}
-	text := "\n" + r.done(a.out) + r.summary(failed) + r.trouble(a.out)
+	text := "\n" + r.done(m.out) + r.summary(failed) + r.trouble(m.out)
 	if failed == nil {
 		text += r.downgrades() + r.outputs()
 	}
-	if _, err := fmt.Fprint(a.out, text); err != nil {
+	if _, err := fmt.Fprint(m.out, text); err != nil {
 		return err
 	}
 	return failed
@@ -218,21 +218,21 @@ type failedRunDocument struct {
 	State  string   `json:"state"`
 }
 
-func (a *app) printRunDocument(ctx context.Context, r *ran, failed error) error {
+func (m *runMonitor) printRunDocument(ctx context.Context, r *ran, failed error) error {
 	body := r.body()
 	if failed == nil {
 		document := runDocument{SchemaVersion: schemaVersion, OK: true, Applied: true, runBody: *body, State: r.label}
 		if r.shown != nil {
 			document.Warnings, document.Diagnostics = r.shown.Plan.Warnings, diagnosticBodies(r.shown.evaluated.Warnings)
 		}
-		return printJSON(a.out, document)
+		return printJSON(m.out, document)
 	}
 	code := exitError
 	if ctx.Err() != nil {
 		code = exitInterrupted
-		failed = a.interrupted(failed)
+		failed = m.interrupted(failed)
 	}
-	if err := printJSON(a.out, failedRunDocument{failureDocument: failure(failed), Report: body, State: r.label}); err != nil {
+	if err := printJSON(m.out, failedRunDocument{failureDocument: failure(failed), Report: body, State: r.label}); err != nil {
 		return err
 	}
 	return silentError(code)

@@ -22,7 +22,7 @@ import (
 // maxSecretBytes bounds what is read for a value; the store has a limit of its own.
 const maxSecretBytes = 1 << 20
 
-func (a *app) newSecret() *cobra.Command {
+func newSecret(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "secret COMMAND",
 		Short: "Keep secrets in the project's encrypted store",
@@ -30,7 +30,7 @@ func (a *app) newSecret() *cobra.Command {
 			"work on that store, whatever [secrets] provider says.",
 	}
 	onlyGroups(cmd)
-	cmd.AddCommand(a.newSecretSet(), a.newSecretGet(), a.newSecretList(), a.newSecretRm())
+	cmd.AddCommand(newSecretSet(a), newSecretGet(a), newSecretList(a), newSecretRm(a))
 	return cmd
 }
 
@@ -42,9 +42,9 @@ func (f *secretFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.state, "state", "", "the store beside the local database `PATH`, unless "+project.FileName+" places it elsewhere")
 }
 
-// store is the keyfile store of the working directory's project.
-func (a *app) store(f *secretFlags) (*secrets.Keyfile, error) {
-	p, err := a.project()
+// openKeyfile is the keyfile store of the working directory's project.
+func openKeyfile(a *app, f *secretFlags) (*secrets.Keyfile, error) {
+	p, err := a.projects.project()
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ func secretProviders(s project.Secrets) ([]secrets.Provider, error) {
 		sourcetree.Shown(s.Provider), secrets.EnvName, secrets.KeyfileName, ssm.Name)
 }
 
-func (a *app) newSecretSet() *cobra.Command {
+func newSecretSet(a *app) *cobra.Command {
 	flags := &secretFlags{}
 	cmd := &cobra.Command{
 		Use:   "set [OPTIONS] NAME [VALUE]",
@@ -108,11 +108,11 @@ func (a *app) newSecretSet() *cobra.Command {
 
 		DisableFlagsInUseLine: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			store, err := a.store(flags)
+			store, err := openKeyfile(a, flags)
 			if err != nil {
 				return err
 			}
-			value, err := a.secretValue(cmd.Context(), args)
+			value, err := secretValue(cmd.Context(), a.console, args)
 			if err != nil {
 				return err
 			}
@@ -128,13 +128,13 @@ func (a *app) newSecretSet() *cobra.Command {
 
 // secretValue is the one on the command line, or what is asked for or read. An empty value
 // that nobody wrote out is an accident.
-func (a *app) secretValue(ctx context.Context, args []string) (secrets.Text, error) {
+func secretValue(ctx context.Context, con *console, args []string) (secrets.Text, error) {
 	if len(args) > 1 {
 		return secrets.NewText(args[1]), nil
 	}
-	read, from := a.readSecret, "standard input"
-	if fd, ok := terminal(a.in); ok {
-		read, from = func() (string, error) { return a.askSecret(ctx, fd, args[0]) }, "the terminal"
+	read, from := func() (string, error) { return readSecret(con) }, "standard input"
+	if fd, ok := terminal(con.in); ok {
+		read, from = func() (string, error) { return askSecret(ctx, con, fd, args[0]) }, "the terminal"
 	}
 	value, err := read()
 	switch {
@@ -147,8 +147,8 @@ func (a *app) secretValue(ctx context.Context, args []string) (secrets.Text, err
 }
 
 // readSecret reads standard input whole.
-func (a *app) readSecret() (string, error) {
-	data, err := io.ReadAll(io.LimitReader(a.in, maxSecretBytes+1))
+func readSecret(con *console) (string, error) {
+	data, err := io.ReadAll(io.LimitReader(con.in, maxSecretBytes+1))
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("cannot read the value from standard input: %w", err)
@@ -161,13 +161,13 @@ func (a *app) readSecret() (string, error) {
 
 // askSecret asks on the terminal without showing what is typed. An interrupt gives the
 // terminal back as it was.
-func (a *app) askSecret(ctx context.Context, fd int, name string) (string, error) {
+func askSecret(ctx context.Context, con *console, fd int, name string) (string, error) {
 	before, err := term.GetState(fd)
 	if err != nil {
 		return "", fmt.Errorf("cannot ask on the terminal: %w", err)
 	}
-	fmt.Fprintf(a.err, "value of %s: ", oneLine(name))
-	defer fmt.Fprintln(a.err)
+	fmt.Fprintf(con.err, "value of %s: ", oneLine(name))
+	defer fmt.Fprintln(con.err)
 	type answer struct {
 		text []byte
 		err  error
@@ -198,7 +198,7 @@ func terminal(stream io.Reader) (int, bool) {
 	return fd, term.IsTerminal(fd)
 }
 
-func (a *app) newSecretGet() *cobra.Command {
+func newSecretGet(a *app) *cobra.Command {
 	flags := &secretFlags{}
 	var reveal bool
 	cmd := &cobra.Command{
@@ -211,7 +211,7 @@ func (a *app) newSecretGet() *cobra.Command {
 			if !reveal {
 				return model.Errorf(model.SecretsError, model.ClassUser, "a secret is printed only with --reveal")
 			}
-			store, err := a.store(flags)
+			store, err := openKeyfile(a, flags)
 			if err != nil {
 				return err
 			}
@@ -228,7 +228,7 @@ func (a *app) newSecretGet() *cobra.Command {
 	return cmd
 }
 
-func (a *app) newSecretList() *cobra.Command {
+func newSecretList(a *app) *cobra.Command {
 	flags := &secretFlags{}
 	cmd := &cobra.Command{
 		Use:   "list [OPTIONS]",
@@ -237,7 +237,7 @@ func (a *app) newSecretList() *cobra.Command {
 
 		DisableFlagsInUseLine: true,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			store, err := a.store(flags)
+			store, err := openKeyfile(a, flags)
 			if err != nil {
 				return err
 			}
@@ -257,7 +257,7 @@ func (a *app) newSecretList() *cobra.Command {
 	return cmd
 }
 
-func (a *app) newSecretRm() *cobra.Command {
+func newSecretRm(a *app) *cobra.Command {
 	flags := &secretFlags{}
 	cmd := &cobra.Command{
 		Use:   "rm [OPTIONS] NAME",
@@ -266,7 +266,7 @@ func (a *app) newSecretRm() *cobra.Command {
 
 		DisableFlagsInUseLine: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			store, err := a.store(flags)
+			store, err := openKeyfile(a, flags)
 			if err != nil {
 				return err
 			}

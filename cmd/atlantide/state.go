@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"os"
 	"strconv"
-	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -16,7 +14,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-func (a *app) newState() *cobra.Command {
+func newState(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "state COMMAND",
 		Short: "Look at what is recorded, keep it, move it, and mend it",
@@ -24,8 +22,8 @@ func (a *app) newState() *cobra.Command {
 			"a provider or touches a resource.",
 	}
 	onlyGroups(cmd)
-	cmd.AddCommand(a.newStateList(), a.newStateShow(), a.newStateCheck(), a.newStateBackup(), a.newStateRestore(), a.newStateRm(),
-		a.newStateMv(), a.newStateMigrate(), a.newStateUnlock(), a.newStateCompact(), a.newStateFsck())
+	cmd.AddCommand(newStateList(a), newStateShow(a), newStateCheck(a), newStateBackup(a), newStateRestore(a), newStateRm(a),
+		newStateMv(a), newStateMigrate(a), newStateUnlock(a), newStateCompact(a), newStateFsck(a))
 	return cmd
 }
 
@@ -37,33 +35,24 @@ type stateDesk struct {
 
 // openState opens the state that a command is about, and names it unless the result is
 // JSON (cli.md 12).
-func (a *app) openState(ctx context.Context, flags *stateFlags, asJSON bool) (*stateDesk, error) {
-	p, err := a.project()
+func (o *stateOpener) openState(ctx context.Context, flags *stateFlags, asJSON bool) (*stateDesk, error) {
+	p, err := o.projects.project()
 	if err != nil {
 		return nil, err
 	}
-	at, err := a.target(ctx, p, flags, a.told(asJSON))
+	at, err := o.target(ctx, p, flags, o.told(asJSON))
 	if err != nil {
 		return nil, err
 	}
 	if !asJSON {
-		at.banner(a.out)
+		at.banner(o.out)
 	}
 	return &stateDesk{project: p, at: at}, nil
 }
 
 // engine is one for work on a state alone: no config is read with it.
-func (d *stateDesk) engine(a *app) (*engine.Engine, error) {
-	return a.stateEngine(d.project, d.at.settings)
-}
-
-func (a *app) stateEngine(p *project.Project, settings project.State) (*engine.Engine, error) {
-	e, err := newEngine(p)
-	if err != nil {
-		return nil, err
-	}
-	a.writes = true
-	return e, a.configure(e, p, settings, 0)
+func (d *stateDesk) engine(runs *runMonitor) (*engine.Engine, error) {
+	return runs.stateEngine(d.project, d.at.settings)
 }
 
 // negated is the flag that takes back what another one says; the last one counts.
@@ -97,44 +86,6 @@ func atLeastOne(name string) cobra.PositionalArgs {
 	}
 }
 
-// table is rows in columns, one line each. On a terminal a head stands above them; paint
-// puts a line into its colours.
-func (a *app) table(head []string, rows [][]string, paint func(i int, line string) string) error {
-	var text strings.Builder
-	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	headed := a.out.width > 0
-	if headed {
-		rows = append([][]string{head}, rows...)
-	}
-	for _, row := range rows {
-		cells := make([]string, len(row))
-		for i, cell := range row {
-			cells[i] = oneLine(cell)
-		}
-		if _, err := fmt.Fprintln(w, strings.Join(cells, "\t")); err != nil {
-			return err
-		}
-	}
-	if err := w.Flush(); err != nil {
-		return err
-	}
-	for i, line := range strings.Split(strings.TrimSuffix(text.String(), "\n"), "\n") {
-		line = strings.TrimRight(line, " ")
-		switch {
-		case headed && i == 0:
-			line = a.out.in(faint, line)
-		case headed:
-			line = paint(i-1, line)
-		default:
-			line = paint(i, line)
-		}
-		if _, err := fmt.Fprintln(a.out, line); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // counted says what a snapshot holds.
 func counted(s *state.Snapshot) string { return countedAs(engine.CountState(s)) }
 
@@ -148,18 +99,18 @@ func refuseNoJournal(label, what string) error {
 }
 
 // newStateCompact and newStateFsck are for stores that have a journal.
-func (a *app) newStateCompact() *cobra.Command {
+func newStateCompact(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "compact [OPTIONS]",
 		Short: "Fold the journal of a state in s3; other states have none",
 		Args:  arguments(0),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, _ []string) error { return a.withoutJournal(cmd.Context(), "compact") },
+		RunE:                  func(cmd *cobra.Command, _ []string) error { return withoutJournal(cmd.Context(), a, "compact") },
 	}
 }
 
-func (a *app) newStateFsck() *cobra.Command {
+func newStateFsck(a *app) *cobra.Command {
 	confirm := &confirmFlags{}
 	cmd := &cobra.Command{
 		Use:   "fsck [OPTIONS]",
@@ -167,15 +118,15 @@ func (a *app) newStateFsck() *cobra.Command {
 		Args:  arguments(0),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, _ []string) error { return a.withoutJournal(cmd.Context(), "check") },
+		RunE:                  func(cmd *cobra.Command, _ []string) error { return withoutJournal(cmd.Context(), a, "check") },
 	}
 	cmd.Flags().Bool("rebuild-heads", false, "rebuild the heads that were lost")
 	confirm.register(cmd)
 	return cmd
 }
 
-func (a *app) withoutJournal(ctx context.Context, what string) error {
-	d, err := a.openState(ctx, &stateFlags{}, false)
+func withoutJournal(ctx context.Context, a *app, what string) error {
+	d, err := a.states.openState(ctx, &stateFlags{}, false)
 	if err != nil {
 		return err
 	}

@@ -64,11 +64,11 @@ func newDesk(t *testing.T, store, settings string) *desk {
 func (d *desk) opened(path string) *target {
 	d.t.Helper()
 	a := newApp(strings.NewReader(""), io.Discard, io.Discard)
-	p, err := a.project()
+	p, err := a.projects.project()
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	at, err := a.target(d.t.Context(), p, &stateFlags{path: path}, a.err)
+	at, err := a.states.target(d.t.Context(), p, &stateFlags{path: path}, a.err)
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -104,7 +104,7 @@ func record(t *testing.T, at *target, batch state.Batch) {
 func (d *desk) recorded() state.Batch {
 	d.t.Helper()
 	a := newApp(strings.NewReader(""), io.Discard, io.Discard)
-	p, err := a.project()
+	p, err := a.projects.project()
 	if err != nil {
 		d.t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-func (a *app) newStateCheck() *cobra.Command {
+func newStateCheck(a *app) *cobra.Command {
 	var probe bool
 	cmd := &cobra.Command{
 		Use:   "check [OPTIONS]",
@@ -24,15 +24,15 @@ func (a *app) newStateCheck() *cobra.Command {
 		Args:  arguments(0),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, _ []string) error { return a.checkState(cmd.Context(), probe) },
+		RunE:                  func(cmd *cobra.Command, _ []string) error { return checkState(cmd.Context(), a, probe) },
 	}
 	cmd.Flags().SortFlags = false
 	onOff(cmd, &probe, "probe", "also write a scratch object to the store, where one says more than a look", "write nothing; this is the default")
 	return cmd
 }
 
-func (a *app) checkState(ctx context.Context, probe bool) error {
-	d, err := a.openState(ctx, &stateFlags{}, false)
+func checkState(ctx context.Context, a *app, probe bool) error {
+	d, err := a.states.openState(ctx, &stateFlags{}, false)
 	if err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-func (a *app) newStateList() *cobra.Command {
+func newStateList(a *app) *cobra.Command {
 	place, format := &stateFlags{}, &formatFlags{}
 	cmd := &cobra.Command{
 		Use:   "list [OPTIONS]",
@@ -25,7 +25,7 @@ func (a *app) newStateList() *cobra.Command {
 		Args:  arguments(0),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, _ []string) error { return a.listState(cmd.Context(), place, format.json) },
+		RunE:                  func(cmd *cobra.Command, _ []string) error { return listState(cmd.Context(), a, place, format.json) },
 	}
 	cmd.Flags().SortFlags = false
 	place.register(cmd)
@@ -60,8 +60,8 @@ func shownStatus(status string, drifted bool) string {
 	return status
 }
 
-func (a *app) listState(ctx context.Context, place *stateFlags, asJSON bool) error {
-	d, err := a.openState(ctx, place, asJSON)
+func listState(ctx context.Context, a *app, place *stateFlags, asJSON bool) error {
+	d, err := a.states.openState(ctx, place, asJSON)
 	if err != nil {
 		return err
 	}
@@ -96,20 +96,22 @@ func (a *app) listState(ctx context.Context, place *stateFlags, asJSON bool) err
 
 // stateShowCommand shows one row.
 type stateShowCommand struct {
+	*app
+
 	place  stateFlags
 	format formatFlags
 	reveal bool
 }
 
-func (a *app) newStateShow() *cobra.Command {
-	c := &stateShowCommand{}
+func newStateShow(a *app) *cobra.Command {
+	c := &stateShowCommand{app: a}
 	cmd := &cobra.Command{
 		Use:   "show [OPTIONS] NODE_ID",
 		Short: "Show what is recorded of one node",
 		Args:  arguments(1, "NODE_ID"),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, args []string) error { return a.showState(cmd.Context(), c, args[0]) },
+		RunE:                  func(cmd *cobra.Command, args []string) error { return c.showState(cmd.Context(), args[0]) },
 	}
 	cmd.Flags().SortFlags = false
 	c.place.register(cmd)
@@ -135,8 +137,8 @@ type stateShowDocument struct {
 	Outputs         valueMap `json:"outputs"`
 }
 
-func (a *app) showState(ctx context.Context, c *stateShowCommand, id string) error {
-	d, err := a.openState(ctx, &c.place, c.format.json)
+func (c *stateShowCommand) showState(ctx context.Context, id string) error {
+	d, err := c.states.openState(ctx, &c.place, c.format.json)
 	if err != nil {
 		return err
 	}
@@ -149,7 +151,7 @@ func (a *app) showState(ctx context.Context, c *stateShowCommand, id string) err
 	if err != nil {
 		return err
 	}
-	e, err := d.engine(a)
+	e, err := d.engine(c.runs)
 	if err != nil {
 		return err
 	}
@@ -165,9 +167,9 @@ func (a *app) showState(ctx context.Context, c *stateShowCommand, id string) err
 		DependsOn: append([]string{}, row.Dependencies...), Properties: veiled(row.Properties, schema, c.reveal, func(string) bool { return false }), Outputs: outputs,
 	}
 	if c.format.json {
-		return printJSON(a.out, document)
+		return printJSON(c.out, document)
 	}
-	_, err = fmt.Fprint(a.out, document.text(a.out))
+	_, err = fmt.Fprint(c.out, document.text(c.out))
 	return err
 }
 

@@ -18,13 +18,15 @@ import (
 
 // stateMigrateCommand copies a state to or from the remote backend.
 type stateMigrateCommand struct {
+	*app
+
 	from, toLocal string
 	force         bool
-	confirm       confirmFlags
+	consent       confirmFlags
 }
 
-func (a *app) newStateMigrate() *cobra.Command {
-	c := &stateMigrateCommand{}
+func newStateMigrate(a *app) *cobra.Command {
+	c := &stateMigrateCommand{app: a}
 	cmd := &cobra.Command{
 		Use:   "migrate [OPTIONS]",
 		Short: "Copy the state from the local database to the remote backend, or back",
@@ -42,14 +44,14 @@ func (a *app) newStateMigrate() *cobra.Command {
 			if c.from != "" && c.toLocal != "" {
 				return &usageError{cmd, errors.New("--from and --to-local are the two directions; give one of them")}
 			}
-			return a.migrateState(cmd.Context(), c)
+			return c.migrateState(cmd.Context())
 		},
 	}
 	cmd.Flags().SortFlags = false
 	cmd.Flags().StringVar(&c.from, "from", "", "copy from the local database `PATH` (default that of "+project.FileName+")")
 	cmd.Flags().StringVar(&c.toLocal, "to-local", "", "copy from the remote backend to the local database `PATH`")
 	cmd.Flags().BoolVar(&c.force, "force", false, "replace what the destination has")
-	c.confirm.register(cmd)
+	c.consent.register(cmd)
 	return cmd
 }
 
@@ -61,15 +63,15 @@ type migration struct {
 	toLocal   bool
 }
 
-func (a *app) migrateState(ctx context.Context, c *stateMigrateCommand) error {
-	m, err := a.openMigration(ctx, c)
+func (c *stateMigrateCommand) migrateState(ctx context.Context) error {
+	m, err := c.openMigration(ctx)
 	if err != nil {
 		return err
 	}
 	defer m.from.close()
 	defer m.to.close()
-	m.from.banner(a.out)
-	fmt.Fprintln(a.out, a.out.in(faint, "   to: "+oneLine(m.to.Label)))
+	m.from.banner(c.out)
+	fmt.Fprintln(c.out, c.out.in(faint, "   to: "+oneLine(m.to.Label)))
 	source, err := m.from.Load(ctx)
 	if err != nil {
 		return err
@@ -82,14 +84,14 @@ func (a *app) migrateState(ctx context.Context, c *stateMigrateCommand) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(a.out, countedAs(shown.Source)+" to copy")
+	fmt.Fprintln(c.out, countedAs(shown.Source)+" to copy")
 	if shown.Destination.Nodes > 0 {
-		fmt.Fprintln(a.out, countedAs(shown.Destination)+" of the destination to be replaced; what they stand for is not destroyed")
+		fmt.Fprintln(c.out, countedAs(shown.Destination)+" of the destination to be replaced; what they stand for is not destroyed")
 	}
-	if err := a.confirm(ctx, &c.confirm, "Copy the state?"); err != nil {
+	if err := c.confirm(ctx, &c.consent, "Copy the state?"); err != nil {
 		return err
 	}
-	e, err := a.stateEngine(m.project, m.to.settings)
+	e, err := c.runs.stateEngine(m.project, m.to.settings)
 	if err != nil {
 		return err
 	}
@@ -97,16 +99,16 @@ func (a *app) migrateState(ctx context.Context, c *stateMigrateCommand) error {
 	if err != nil {
 		return err
 	}
-	if err := a.out.verdict("migrated", countedAs(copied)); err != nil {
+	if err := c.out.verdict("migrated", countedAs(copied)); err != nil {
 		return err
 	}
-	a.printStale(m)
+	printStale(c.console, m)
 	return nil
 }
 
 // openMigration opens both sides. A side that is to be read has to be there (cli.md 12).
-func (a *app) openMigration(ctx context.Context, c *stateMigrateCommand) (*migration, error) {
-	p, err := a.project()
+func (c *stateMigrateCommand) openMigration(ctx context.Context) (*migration, error) {
+	p, err := c.projects.project()
 	if err != nil {
 		return nil, err
 	}
@@ -134,11 +136,11 @@ func (a *app) openMigration(ctx context.Context, c *stateMigrateCommand) (*migra
 	if !m.toLocal && !isFile(settings.Path) {
 		return nil, model.Errorf(model.StateError, model.ClassUser, "there is no local database %s to migrate; name it with --from", sourcetree.Shown(m.localPath))
 	}
-	local, err := a.targetOf(ctx, p, m.localPath, settings, a.out)
+	local, err := c.states.targetOf(ctx, p, m.localPath, settings, c.out)
 	if err != nil {
 		return nil, err
 	}
-	other, err := a.targetOf(ctx, p, "", remote, a.out)
+	other, err := c.states.targetOf(ctx, p, "", remote, c.out)
 	if err != nil {
 		local.close()
 		return nil, err
@@ -151,16 +153,16 @@ func (a *app) openMigration(ctx context.Context, c *stateMigrateCommand) (*migra
 }
 
 // printStale says which side is stale, and what to do with it.
-func (a *app) printStale(m *migration) {
+func printStale(con *console, m *migration) {
 	text := oneLine(m.from.Label) + " is stale now: what runs on " + oneLine(m.to.Label) + " does not change it. "
 	if m.toLocal {
 		text += fmt.Sprintf("%s still names it: put state = %s there in place of [state], or commands go on using it.", oneLine(m.project.File), m.inFile(m.localPath))
 	} else {
 		text += "Keep it until a plan shows no changes, then delete it."
 	}
-	fmt.Fprintln(a.out, a.out.wrapped(text))
+	fmt.Fprintln(con.out, con.out.wrapped(text))
 	for _, moved := range m.movedSecrets() {
-		a.out.message("note:", note, moved)
+		con.out.message("note:", note, moved)
 	}
 }
 

@@ -14,13 +14,15 @@ import (
 
 // stateMvCommand gives a node another id.
 type stateMvCommand struct {
+	*app
+
 	place   stateFlags
 	backup  bool
-	confirm confirmFlags
+	consent confirmFlags
 }
 
-func (a *app) newStateMv() *cobra.Command {
-	c := &stateMvCommand{backup: true}
+func newStateMv(a *app) *cobra.Command {
+	c := &stateMvCommand{app: a, backup: true}
 	cmd := &cobra.Command{
 		Use:   "mv [OPTIONS] FROM TO",
 		Short: "Give a node another id; its resource stays as it is",
@@ -30,17 +32,17 @@ func (a *app) newStateMv() *cobra.Command {
 
 		ValidArgsFunction:     cobra.NoFileCompletions,
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, args []string) error { return a.moveState(cmd.Context(), c, args[0], args[1]) },
+		RunE:                  func(cmd *cobra.Command, args []string) error { return c.moveState(cmd.Context(), args[0], args[1]) },
 	}
 	cmd.Flags().SortFlags = false
 	c.place.registerLocking(cmd)
 	onOff(cmd, &c.backup, "backup", "keep the state in a snapshot first", "keep no snapshot")
-	c.confirm.register(cmd)
+	c.consent.register(cmd)
 	return cmd
 }
 
-func (a *app) moveState(ctx context.Context, c *stateMvCommand, from, to string) error {
-	d, err := a.openState(ctx, &c.place, false)
+func (c *stateMvCommand) moveState(ctx context.Context, from, to string) error {
+	d, err := c.states.openState(ctx, &c.place, false)
 	if err != nil {
 		return err
 	}
@@ -57,24 +59,24 @@ func (a *app) moveState(ctx context.Context, c *stateMvCommand, from, to string)
 	if err != nil {
 		return err
 	}
-	if err := printMove(a.out, from, to, move); err != nil {
+	if err := printMove(c.out, from, to, move); err != nil {
 		return err
 	}
-	if err := a.confirm(ctx, &c.confirm, "Move the node?"); err != nil {
+	if err := c.confirm(ctx, &c.consent, "Move the node?"); err != nil {
 		return err
 	}
-	e, err := d.engine(a)
+	e, err := d.engine(c.runs)
 	if err != nil {
 		return err
 	}
-	err = withBackup(a.out, c.backup, func(keep engine.KeepSnapshot) error {
+	err = withBackup(c.out, c.backup, func(keep engine.KeepSnapshot) error {
 		request.Keep = keep
 		return e.MoveState(ctx, request)
 	})
 	if err != nil {
 		return err
 	}
-	return a.out.verdict("moved", "1 node; declare it as "+oneLine(to)+" before the next apply")
+	return c.out.verdict("moved", "1 node; declare it as "+oneLine(to)+" before the next apply")
 }
 
 func printMove(out screen, from, to string, move *plan.Move) error {

@@ -12,13 +12,15 @@ import (
 
 // stateRmCommand forgets nodes.
 type stateRmCommand struct {
+	*app
+
 	place         stateFlags
 	force, backup bool
-	confirm       confirmFlags
+	consent       confirmFlags
 }
 
-func (a *app) newStateRm() *cobra.Command {
-	c := &stateRmCommand{backup: true}
+func newStateRm(a *app) *cobra.Command {
+	c := &stateRmCommand{app: a, backup: true}
 	cmd := &cobra.Command{
 		Use:   "rm [OPTIONS] NODE_ID...",
 		Short: "Forget nodes; what they stand for lives on",
@@ -27,23 +29,23 @@ func (a *app) newStateRm() *cobra.Command {
 		Args: atLeastOne("NODE_ID"),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, args []string) error { return a.removeState(cmd.Context(), c, args) },
+		RunE:                  func(cmd *cobra.Command, args []string) error { return c.removeState(cmd.Context(), args) },
 	}
 	cmd.Flags().SortFlags = false
 	c.place.registerLocking(cmd)
 	cmd.Flags().BoolVar(&c.force, "force", false, "forget also nodes that prevent_destroy guards")
 	onOff(cmd, &c.backup, "backup", "keep the state in a snapshot first", "keep no snapshot")
-	c.confirm.register(cmd)
+	c.consent.register(cmd)
 	return cmd
 }
 
-func (a *app) removeState(ctx context.Context, c *stateRmCommand, ids []string) error {
-	d, err := a.openState(ctx, &c.place, false)
+func (c *stateRmCommand) removeState(ctx context.Context, ids []string) error {
+	d, err := c.states.openState(ctx, &c.place, false)
 	if err != nil {
 		return err
 	}
 	defer d.at.close()
-	e, err := d.engine(a)
+	e, err := d.engine(c.runs)
 	if err != nil {
 		return err
 	}
@@ -57,22 +59,22 @@ func (a *app) removeState(ctx context.Context, c *stateRmCommand, ids []string) 
 	}
 	var text strings.Builder
 	for _, id := range distinct(ids) {
-		text.WriteString("  " + a.out.in(removed, "- forget "+oneLine(id)) + "\n")
+		text.WriteString("  " + c.out.in(removed, "- forget "+oneLine(id)) + "\n")
 	}
-	text.WriteString(a.out.wrapped("what they stand for is not destroyed: nothing tracks it any more, and a config that declares it makes it again") + "\n")
-	if _, err := fmt.Fprint(a.out, text.String()); err != nil {
+	text.WriteString(c.out.wrapped("what they stand for is not destroyed: nothing tracks it any more, and a config that declares it makes it again") + "\n")
+	if _, err := fmt.Fprint(c.out, text.String()); err != nil {
 		return err
 	}
-	if err := a.confirm(ctx, &c.confirm, fmt.Sprintf("Forget %d node(s)?", len(rows))); err != nil {
+	if err := c.confirm(ctx, &c.consent, fmt.Sprintf("Forget %d node(s)?", len(rows))); err != nil {
 		return err
 	}
-	err = withBackup(a.out, c.backup, func(keep engine.KeepSnapshot) error {
+	err = withBackup(c.out, c.backup, func(keep engine.KeepSnapshot) error {
 		return e.RemoveState(ctx, d.at.Place, current, ids, c.force, keep)
 	})
 	if err != nil {
 		return err
 	}
-	return a.out.verdict("forgot", fmt.Sprintf("%d node(s); what they stand for lives on", len(rows)))
+	return c.out.verdict("forgot", fmt.Sprintf("%d node(s); what they stand for lives on", len(rows)))
 }
 
 // distinct is texts without those that were there before, in their order.

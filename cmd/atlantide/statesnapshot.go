@@ -22,12 +22,14 @@ import (
 
 // stateBackupCommand keeps the state in a file.
 type stateBackupCommand struct {
+	*app
+
 	place stateFlags
 	force bool
 }
 
-func (a *app) newStateBackup() *cobra.Command {
-	c := &stateBackupCommand{}
+func newStateBackup(a *app) *cobra.Command {
+	c := &stateBackupCommand{app: a}
 	cmd := &cobra.Command{
 		Use:   "backup [OPTIONS] [PATH]",
 		Short: "Keep the state in a file",
@@ -36,7 +38,7 @@ func (a *app) newStateBackup() *cobra.Command {
 		Args: arguments(0, "PATH"),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, args []string) error { return a.backupState(cmd.Context(), c, args) },
+		RunE:                  func(cmd *cobra.Command, args []string) error { return c.backupState(cmd.Context(), args) },
 	}
 	cmd.Flags().SortFlags = false
 	c.place.registerLocking(cmd)
@@ -44,12 +46,12 @@ func (a *app) newStateBackup() *cobra.Command {
 	return cmd
 }
 
-func (a *app) backupState(ctx context.Context, c *stateBackupCommand, args []string) error {
+func (c *stateBackupCommand) backupState(ctx context.Context, args []string) error {
 	given, err := snapshotPath(args)
 	if err != nil {
 		return err
 	}
-	d, err := a.openState(ctx, &c.place, false)
+	d, err := c.states.openState(ctx, &c.place, false)
 	if err != nil {
 		return err
 	}
@@ -59,7 +61,7 @@ func (a *app) backupState(ctx context.Context, c *stateBackupCommand, args []str
 			return err
 		}
 	}
-	e, err := d.engine(a)
+	e, err := d.engine(c.runs)
 	if err != nil {
 		return err
 	}
@@ -67,7 +69,7 @@ func (a *app) backupState(ctx context.Context, c *stateBackupCommand, args []str
 	if err := e.BackupState(ctx, d.at.Place, kept.keep); err != nil {
 		return err
 	}
-	return a.out.verdict("kept", fmt.Sprintf("%s of serial %d in %s", counted(kept.snapshot), kept.snapshot.Serial, oneLine(kept.path)))
+	return c.out.verdict("kept", fmt.Sprintf("%s of serial %d in %s", counted(kept.snapshot), kept.snapshot.Serial, oneLine(kept.path)))
 }
 
 // snapshotPath is the file that was named; "" = none was.
@@ -166,13 +168,15 @@ func writeNamed(s *state.Snapshot, place func(name string) string, force bool) (
 
 // stateRestoreCommand brings a snapshot back.
 type stateRestoreCommand struct {
+	*app
+
 	place   stateFlags
 	force   bool
-	confirm confirmFlags
+	consent confirmFlags
 }
 
-func (a *app) newStateRestore() *cobra.Command {
-	c := &stateRestoreCommand{}
+func newStateRestore(a *app) *cobra.Command {
+	c := &stateRestoreCommand{app: a}
 	cmd := &cobra.Command{
 		Use:   "restore [OPTIONS] PATH",
 		Short: "Make the state what a snapshot says",
@@ -181,21 +185,21 @@ func (a *app) newStateRestore() *cobra.Command {
 		Args: arguments(1, "PATH"),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, args []string) error { return a.restoreState(cmd.Context(), c, args) },
+		RunE:                  func(cmd *cobra.Command, args []string) error { return c.restoreState(cmd.Context(), args) },
 	}
 	cmd.Flags().SortFlags = false
 	c.place.registerLocking(cmd)
 	cmd.Flags().BoolVar(&c.force, "force", false, "restore also over a state that was written since")
-	c.confirm.register(cmd)
+	c.consent.register(cmd)
 	return cmd
 }
 
-func (a *app) restoreState(ctx context.Context, c *stateRestoreCommand, args []string) error {
+func (c *stateRestoreCommand) restoreState(ctx context.Context, args []string) error {
 	path, err := snapshotPath(args)
 	if err != nil {
 		return err
 	}
-	d, err := a.openState(ctx, &c.place, false)
+	d, err := c.states.openState(ctx, &c.place, false)
 	if err != nil {
 		return err
 	}
@@ -207,7 +211,7 @@ func (a *app) restoreState(ctx context.Context, c *stateRestoreCommand, args []s
 	if err != nil {
 		return err
 	}
-	e, err := d.engine(a)
+	e, err := d.engine(c.runs)
 	if err != nil {
 		return err
 	}
@@ -222,16 +226,16 @@ func (a *app) restoreState(ctx context.Context, c *stateRestoreCommand, args []s
 	if err != nil {
 		return err
 	}
-	if err := a.printRestore(restore, current, file); err != nil {
+	if err := printRestore(c.console, restore, current, file); err != nil {
 		return err
 	}
-	if err := a.confirm(ctx, &c.confirm, "Restore this snapshot?"); err != nil {
+	if err := c.confirm(ctx, &c.consent, "Restore this snapshot?"); err != nil {
 		return err
 	}
 	if err := e.RestoreState(ctx, d.at.Place, restore); err != nil {
 		return err
 	}
-	return a.out.verdict("restored", counted(file.Snapshot)+" of "+oneLine(path)+"; no resource was touched")
+	return c.out.verdict("restored", counted(file.Snapshot)+" of "+oneLine(path)+"; no resource was touched")
 }
 
 // adopt makes a snapshot of release 0.3 ours as far as secrets go (ST-22).
@@ -242,18 +246,18 @@ func (d *stateDesk) adopt(ctx context.Context, file *snapshot.File) error {
 	return adopting(d.project, d.at.given)(ctx, file.Snapshot)
 }
 
-func (a *app) printRestore(restore *engine.StateRestore, current *state.Snapshot, file *snapshot.File) error {
+func printRestore(con *console, restore *engine.StateRestore, current *state.Snapshot, file *snapshot.File) error {
 	var text strings.Builder
 	for _, id := range restore.Restored {
-		text.WriteString("  " + a.out.in(added, "+ restored "+oneLine(id)) + "\n")
+		text.WriteString("  " + con.out.in(added, "+ restored "+oneLine(id)) + "\n")
 	}
 	for _, id := range restore.Forgotten {
-		text.WriteString("  " + a.out.in(removed, "- forgotten "+oneLine(id)) + "\n")
+		text.WriteString("  " + con.out.in(removed, "- forgotten "+oneLine(id)) + "\n")
 	}
 	fmt.Fprintf(&text, "the state has %s, serial %d\nthe snapshot has %s, serial %d\n", counted(current), current.Serial, counted(file.Snapshot), file.Serial)
 	if n := len(restore.Forgotten); n > 0 {
 		fmt.Fprintf(&text, "%d node(s) will be forgotten: what they stand for is not destroyed, and nothing tracks it any more\n", n)
 	}
-	_, err := fmt.Fprint(a.out, text.String())
+	_, err := fmt.Fprint(con.out, text.String())
 	return err
 }

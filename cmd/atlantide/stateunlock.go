@@ -15,13 +15,15 @@ import (
 
 // stateUnlockCommand lists locks, and breaks those that are selected.
 type stateUnlockCommand struct {
+	*app
+
 	place   stateFlags
 	by      engine.HoldSelection
-	confirm confirmFlags
+	consent confirmFlags
 }
 
-func (a *app) newStateUnlock() *cobra.Command {
-	c := &stateUnlockCommand{}
+func newStateUnlock(a *app) *cobra.Command {
+	c := &stateUnlockCommand{app: a}
 	cmd := &cobra.Command{
 		Use:   "unlock [OPTIONS]",
 		Short: "List the locks of the state, and break those of dead runs",
@@ -30,7 +32,7 @@ func (a *app) newStateUnlock() *cobra.Command {
 		Args: arguments(0),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, _ []string) error { return a.unlockState(cmd.Context(), c) },
+		RunE:                  func(cmd *cobra.Command, _ []string) error { return c.unlockState(cmd.Context()) },
 	}
 	flags := cmd.Flags()
 	flags.SortFlags = false
@@ -38,12 +40,12 @@ func (a *app) newStateUnlock() *cobra.Command {
 	flags.StringVar(&c.by.Owner, "owner", "", "break the lock of the run `OWNER`")
 	flags.BoolVar(&c.by.All, "all", false, "break every lock of this state")
 	c.place.register(cmd)
-	c.confirm.register(cmd)
+	c.consent.register(cmd)
 	return cmd
 }
 
-func (a *app) unlockState(ctx context.Context, c *stateUnlockCommand) error {
-	d, err := a.openState(ctx, &c.place, false)
+func (c *stateUnlockCommand) unlockState(ctx context.Context) error {
+	d, err := c.states.openState(ctx, &c.place, false)
 	if err != nil {
 		return err
 	}
@@ -57,45 +59,45 @@ func (a *app) unlockState(ctx context.Context, c *stateUnlockCommand) error {
 		return err
 	}
 	if selected == nil {
-		return a.printHolds(d, &c.place, holds)
+		return printHolds(c.console, d, &c.place, holds)
 	}
-	if err := a.holdTable(selected); err != nil {
+	if err := holdTable(c.console, selected); err != nil {
 		return err
 	}
-	fmt.Fprintln(a.out, a.out.wrapped("a run that still lives stops at its next write, and leaves what it did"))
-	if err := a.confirm(ctx, &c.confirm, fmt.Sprintf("Break %d lock(s)?", len(selected))); err != nil {
+	fmt.Fprintln(c.out, c.out.wrapped("a run that still lives stops at its next write, and leaves what it did"))
+	if err := c.confirm(ctx, &c.consent, fmt.Sprintf("Break %d lock(s)?", len(selected))); err != nil {
 		return err
 	}
 	broken, err := engine.BreakHolds(ctx, d.at.store, d.at.Partition, selected)
 	if err != nil {
 		return err
 	}
-	return a.out.verdict("broke", fmt.Sprintf("%d lock(s)", broken))
+	return c.out.verdict("broke", fmt.Sprintf("%d lock(s)", broken))
 }
 
 // printHolds lists every lock, and how each owner's are broken.
-func (a *app) printHolds(d *stateDesk, place *stateFlags, holds []state.Hold) error {
+func printHolds(con *console, d *stateDesk, place *stateFlags, holds []state.Hold) error {
 	if len(holds) == 0 {
-		_, err := fmt.Fprintln(a.out, a.out.in(faint, "no lock is held"))
+		_, err := fmt.Fprintln(con.out, con.out.in(faint, "no lock is held"))
 		return err
 	}
-	if err := a.holdTable(holds); err != nil {
+	if err := holdTable(con, holds); err != nil {
 		return err
 	}
-	fmt.Fprintln(a.out, "when that run is dead, break its lock with")
+	fmt.Fprintln(con.out, "when that run is dead, break its lock with")
 	var owners []string
 	for _, h := range holds {
 		owners = append(owners, h.Holder)
 	}
 	for _, owner := range distinct(owners) {
-		if _, err := fmt.Fprintln(a.out, "  "+unlockCommand(d.project.Profile, place.path, owner)); err != nil {
+		if _, err := fmt.Fprintln(con.out, "  "+unlockCommand(d.project.Profile, place.path, owner)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (a *app) holdTable(holds []state.Hold) error {
+func holdTable(con *console, holds []state.Hold) error {
 	rows := make([][]string, len(holds))
 	for i, h := range holds {
 		node := h.Node
@@ -104,7 +106,7 @@ func (a *app) holdTable(holds []state.Hold) error {
 		}
 		rows[i] = []string{node, h.Holder, remaining(h)}
 	}
-	return a.table([]string{"NODE", "OWNER", "REMAINING"}, rows, func(_ int, line string) string { return line })
+	return con.table([]string{"NODE", "OWNER", "REMAINING"}, rows, func(_ int, line string) string { return line })
 }
 
 // remaining is how long a hold lasts unless it is renewed.

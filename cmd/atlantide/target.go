@@ -5,10 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"time"
 
@@ -18,11 +16,8 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 	"github.com/atlantide-org/atlantide-operator/engine"
-	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/engine/plan"
-	"github.com/atlantide-org/atlantide-operator/engine/secrets"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/engine/state/postgres"
 	"github.com/atlantide-org/atlantide-operator/engine/state/sqlite"
@@ -77,9 +72,17 @@ func (n needed) Set(text string) error {
 	return nil
 }
 
+// stateOpener opens the state store of a project and sets up its lock.
+type stateOpener struct {
+	*console
+
+	projects *projectOpener
+	log      *logger
+}
+
 // target opens the state of the project. Nothing is read or made yet. warned is where a
 // warning goes.
-func (a *app) target(ctx context.Context, p *project.Project, flags *stateFlags, warned screen) (*target, error) {
+func (o *stateOpener) target(ctx context.Context, p *project.Project, flags *stateFlags, warned screen) (*target, error) {
 	settings, err := p.State(flags.path, os.Getenv)
 	if err != nil {
 		return nil, err
@@ -87,10 +90,10 @@ func (a *app) target(ctx context.Context, p *project.Project, flags *stateFlags,
 	if settings.Overridden != "" {
 		warned.message("warning:", note, fmt.Sprintf("--state %s is used; the %s backend that %s configures is not", oneLine(flags.path), oneLine(settings.Overridden), project.FileName))
 	}
-	t, err := a.targetOf(ctx, p, flags.path, settings, warned)
+	t, err := o.targetOf(ctx, p, flags.path, settings, warned)
 	if err == nil && flags.wait > 0 {
 		t.Locker = &lease.Patient{Locker: t.Locker, For: flags.wait, Waiting: func(refused error) {
-			a.err.message("note:", note, fmt.Sprintf("waiting %s at most: %s", flags.wait, oneLine(refused.Error())))
+			o.err.message("note:", note, fmt.Sprintf("waiting %s at most: %s", flags.wait, oneLine(refused.Error())))
 		}}
 	}
 	return t, err
@@ -98,13 +101,13 @@ func (a *app) target(ctx context.Context, p *project.Project, flags *stateFlags,
 
 // targetOf opens the state that lies where settings say; given is the local database that
 // the command was told, "" = none.
-func (a *app) targetOf(ctx context.Context, p *project.Project, given string, settings project.State, warned screen) (*target, error) {
+func (o *stateOpener) targetOf(ctx context.Context, p *project.Project, given string, settings project.State, warned screen) (*target, error) {
 	times, err := lease.TimesOf(settings.LockTTL, settings.LockRenew)
 	if err != nil {
 		return nil, err
 	}
 	t := &target{given: given, settings: settings, Place: engine.Place{Partition: state.CommandLinePartition}}
-	if err := a.openStore(ctx, p, t, warned); err != nil {
+	if err := o.openStore(ctx, p, t, warned); err != nil {
 		return nil, err
 	}
 	if p.Profile != "" {
@@ -152,7 +155,7 @@ func (t *target) holder(ctx context.Context) (string, error) {
 	return "", err
 }
 
-func (a *app) openStore(ctx context.Context, p *project.Project, t *target, warned screen) error {
+func (o *stateOpener) openStore(ctx context.Context, p *project.Project, t *target, warned screen) error {
 	s, stores := t.settings, state.Registry{sqlite.Driver(), postgres.Driver()}
 	// The backend is the scheme, whatever the DSN begins with: a project file must not reach a
 	// local database past the checks of its path.
@@ -167,7 +170,7 @@ func (a *app) openStore(ctx context.Context, p *project.Project, t *target, warn
 	t.Label = cmp.Or(s.Shown, store.Label())
 	t.store, t.close = store, func() {
 		if err := store.Close(); err != nil {
-			a.log.Named("state").Warn("the state store could not be closed", zap.Error(err))
+			o.log.Named("state").Warn("the state store could not be closed", zap.Error(err))
 		}
 	}
 	return nil
@@ -200,49 +203,4 @@ func adopting(p *project.Project, given string) func(context.Context, *state.Sna
 // banner names the target before anything else is told (cli.md 5).
 func (t *target) banner(s screen) {
 	fmt.Fprintln(s, s.in(faint, "state: "+oneLine(t.Label)))
-}
-
-// configure gives an engine what a project says of its runs. parallelism beats the project's,
-// unless it is 0.
-func (a *app) configure(e *engine.Engine, p *project.Project, settings project.State, parallelism int) error {
-	of, err := p.Parallelism()
-	if err != nil {
-		return err
-	}
-	if parallelism == 0 {
-		parallelism = of
-	}
-	if settings.Path != "" && settings.Path != p.LocalState() {
-		if e.Registry, err = newRegistry(p, settings.Path); err != nil {
-			return err
-		}
-	}
-	e.Parallelism, e.NodeTimeout = parallelism, settings.NodeTimeout
-	e.Now, e.NewID = time.Now, uuid.NewString
-	e.Events = a.runEvent
-	return nil
-}
-
-// watch shows how far the runs of an engine are, beside what is logged of them.
-func (a *app) watch(e *engine.Engine, p *plan.Plan) {
-	b := newProgress(a.err, p)
-	e.Events = func(event apply.Event) {
-		b.tell(event)
-		a.runEvent(event)
-	}
-}
-
-// runEvent logs what happens in a run (cli.md 18).
-func (a *app) runEvent(e apply.Event) {
-	fields := []zap.Field{zap.String("run_id", e.RunID)}
-	if e.NodeID != "" {
-		fields = append(fields, zap.String("node_id", e.NodeID))
-	}
-	if e.Action != "" {
-		fields = append(fields, zap.String("action", e.Action))
-	}
-	for _, key := range slices.Sorted(maps.Keys(e.Detail)) {
-		fields = append(fields, zap.Any(key, secrets.Redact(e.Detail[key])))
-	}
-	a.log.Named("run").Info(e.Phase, fields...)
 }

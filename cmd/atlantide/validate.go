@@ -9,7 +9,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 )
 
-func (a *app) newValidate() *cobra.Command {
+func newValidate(a *app) *cobra.Command {
 	config, format := &configFlags{}, &formatFlags{}
 	cmd := &cobra.Command{
 		Use:   "validate [OPTIONS] [CONFIG]",
@@ -28,7 +28,7 @@ func (a *app) newValidate() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			w, err := a.open(cmd.Context())
+			w, err := a.projects.open(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -40,7 +40,7 @@ func (a *app) newValidate() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.printValid(form, result)
+			return printValid(a.console, form, result)
 		},
 	}
 	config.register(cmd)
@@ -48,25 +48,25 @@ func (a *app) newValidate() *cobra.Command {
 	return cmd
 }
 
-func (a *app) printValid(form string, e *evaluated) error {
+func printValid(con *console, form string, e *evaluated) error {
 	switch form {
 	case formatJSON:
 		for _, warning := range e.Warnings {
-			printWarning(a.err, warning)
+			printWarning(con.err, warning)
 		}
-		return printJSON(a.out, validated(e))
+		return printJSON(con.out, validated(e))
 	case formatSARIF:
-		return printSARIF(a.out, here(), e.Warnings, true)
+		return printSARIF(con.out, here(), e.Warnings, true)
 	case formatGitHub:
-		if err := printGitHub(a.out, here(), e.Warnings); err != nil {
+		if err := printGitHub(con.out, here(), e.Warnings); err != nil {
 			return err
 		}
 	default:
 		for _, warning := range e.Warnings {
-			printWarning(a.out, warning)
+			printWarning(con.out, warning)
 		}
 	}
-	return a.out.verdict("ok", valid(e))
+	return con.out.verdict("ok", valid(e))
 }
 
 // valid is the line of a config that compiles.

@@ -10,7 +10,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-func (a *app) newVerify() *cobra.Command {
+func newVerify(a *app) *cobra.Command {
 	format := &formatFlags{}
 	cmd := &cobra.Command{
 		Use:   "verify [OPTIONS] ARTIFACT",
@@ -21,7 +21,7 @@ func (a *app) newVerify() *cobra.Command {
 
 		DisableFlagsInUseLine: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			w, err := a.open(cmd.Context())
+			w, err := a.projects.open(cmd.Context())
 			if err != nil {
 				return err
 			}

@@ -31,10 +31,16 @@ type workspace struct {
 	log    *logger
 }
 
+// projectOpener opens the project of the working directory under the selected profile.
+type projectOpener struct {
+	globals *globalOptions
+	log     *logger
+}
+
 // open is the workspace of the working directory, its vendored components held to their
 // lock. The tree is read as long as anything of it is used: Close comes last.
-func (a *app) open(ctx context.Context) (*workspace, error) {
-	p, err := a.project()
+func (o *projectOpener) open(ctx context.Context) (*workspace, error) {
+	p, err := o.project()
 	if err != nil {
 		return nil, err
 	}
@@ -42,7 +48,7 @@ func (a *app) open(ctx context.Context) (*workspace, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the project folder: %w", err)
 	}
-	w := &workspace{Project: p, tree: tree, log: a.log}
+	w := &workspace{Project: p, tree: tree, log: o.log}
 	if err := w.checkComponents(ctx); err != nil {
 		w.Close()
 		return nil, p.Renamed(err, "")
@@ -62,14 +68,14 @@ func (w *workspace) Close() {
 }
 
 // project is the one of the working directory.
-func (a *app) project() (*project.Project, error) {
+func (o *projectOpener) project() (*project.Project, error) {
 	working, err := os.Getwd()
 	if err != nil {
 		return nil, fmt.Errorf("cannot tell the working directory: %w", err)
 	}
-	p, err := project.Open(working, a.globals.profile)
+	p, err := project.Open(working, o.globals.profile)
 	if err == nil {
-		a.log.Named("project").Debug("opened", zap.String("root", p.Root), zap.String("file", p.File), zap.String("profile", p.Profile))
+		o.log.Named("project").Debug("opened", zap.String("root", p.Root), zap.String("file", p.File), zap.String("profile", p.Profile))
 	}
 	return p, err
 }

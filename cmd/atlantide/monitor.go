@@ -1,0 +1,99 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+	"go.uber.org/zap"
+
+	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/engine"
+	"github.com/atlantide-org/atlantide-operator/engine/apply"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/plan"
+	"github.com/atlantide-org/atlantide-operator/engine/secrets"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
+)
+
+// runMonitor sets an engine up for a run and follows it: it logs events, shows progress, and
+// reports how the run ended.
+type runMonitor struct {
+	*console
+
+	log *logger
+	// writes is set once the command may have changed something; an interrupt is then no longer
+	// reported as harmless.
+	writes bool
+}
+
+// interrupted is how an interrupt is told that ended a command in the middle. A run says
+// itself what it undid, and a failure of its own stays what it is.
+func (m *runMonitor) interrupted(err error) error {
+	waited := !m.writes && errors.Is(err, state.ErrUnavailable) // which says nothing once it was cut short
+	if model.IsKind(err, model.InterruptedRunError) || !waited && !errors.Is(err, context.Canceled) {
+		return err
+	}
+	message := "interrupted: nothing was changed"
+	if m.writes {
+		message = "interrupted: " + err.Error()
+	}
+	return &model.Error{Kind: model.InterruptedRunError, Class: model.ClassUser, Message: message, Cause: err}
+}
+
+func (m *runMonitor) stateEngine(p *project.Project, settings project.State) (*engine.Engine, error) {
+	e, err := newEngine(p)
+	if err != nil {
+		return nil, err
+	}
+	m.writes = true
+	return e, m.configure(e, p, settings, 0)
+}
+
+// configure gives an engine what a project says of its runs. parallelism beats the project's,
+// unless it is 0.
+func (m *runMonitor) configure(e *engine.Engine, p *project.Project, settings project.State, parallelism int) error {
+	of, err := p.Parallelism()
+	if err != nil {
+		return err
+	}
+	if parallelism == 0 {
+		parallelism = of
+	}
+	if settings.Path != "" && settings.Path != p.LocalState() {
+		if e.Registry, err = newRegistry(p, settings.Path); err != nil {
+			return err
+		}
+	}
+	e.Parallelism, e.NodeTimeout = parallelism, settings.NodeTimeout
+	e.Now, e.NewID = time.Now, uuid.NewString
+	e.Events = m.runEvent
+	return nil
+}
+
+// watch shows how far the runs of an engine are, beside what is logged of them.
+func (m *runMonitor) watch(e *engine.Engine, p *plan.Plan) {
+	b := newProgress(m.err, p)
+	e.Events = func(event apply.Event) {
+		b.tell(event)
+		m.runEvent(event)
+	}
+}
+
+// runEvent logs what happens in a run (cli.md 18).
+func (m *runMonitor) runEvent(e apply.Event) {
+	fields := []zap.Field{zap.String("run_id", e.RunID)}
+	if e.NodeID != "" {
+		fields = append(fields, zap.String("node_id", e.NodeID))
+	}
+	if e.Action != "" {
+		fields = append(fields, zap.String("action", e.Action))
+	}
+	for _, key := range slices.Sorted(maps.Keys(e.Detail)) {
+		fields = append(fields, zap.Any(key, secrets.Redact(e.Detail[key])))
+	}
+	m.log.Named("run").Info(e.Phase, fields...)
+}
