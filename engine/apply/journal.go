@@ -20,6 +20,7 @@ type journal struct {
 	plan     *plan.Plan
 	control  *control
 	resolver *resolver
+	sessions *sessions
 	scope    map[string]bool // ids that may be written
 
 	unwritable atomic.Bool // the store did not take a write, and need not take the next one
@@ -35,6 +36,11 @@ type journal struct {
 // what a provider did must be recorded. The rows are copied, so that a caller may go
 // on changing them.
 func (j *journal) commit(batch state.Batch) error {
+	if !batch.Ahead {
+		if err := j.sessions.flush(batch.PutRows); err != nil {
+			return err
+		}
+	}
 	if err := j.control.check(); err != nil {
 		return err
 	}

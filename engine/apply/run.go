@@ -95,9 +95,9 @@ type parts struct {
 	control   *control
 	ledger    *ledger
 	resolver  *resolver
+	sessions  *sessions
 	journal   *journal
 	addresses *addresses
-	sessions  *sessions
 	caller    *caller
 }
 
@@ -120,11 +120,11 @@ func newExecution(r *Run, p *plan.Plan) *execution {
 	x.control = &control{Run: r, events: x.events}
 	x.ledger = newLedger(p)
 	x.resolver = newResolver(r, p, x.control)
-	x.journal = &journal{Run: r, plan: p, control: x.control, resolver: x.resolver, scope: scope(p), written: map[string]*state.Row{}}
-	x.addresses = &addresses{schemas: r.Schemas, owners: map[string]string{}}
 	x.sessions = &sessions{
 		find: r.Provider, access: r.Access, owner: r.Owner, schemas: r.Schemas, secrets: r.Secrets, timeout: r.NodeTimeout, grace: r.DrainGrace,
 	}
+	x.journal = &journal{Run: r, plan: p, control: x.control, resolver: x.resolver, sessions: x.sessions, scope: scope(p), written: map[string]*state.Row{}}
+	x.addresses = &addresses{schemas: r.Schemas, owners: map[string]string{}}
 	x.caller = &caller{
 		Run: r, plan: p, events: x.events, control: x.control, ledger: x.ledger, resolver: x.resolver,
 		journal: x.journal, addresses: x.addresses, sessions: x.sessions,

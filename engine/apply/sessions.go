@@ -68,6 +68,25 @@ func (s *sessions) open(ctx context.Context, name string) (*model.Session, error
 	return cmp.Or(session, &model.Session{}), nil
 }
 
+// flush makes durable what the providers of rows have done so far. One that is not open has
+// done nothing.
+func (s *sessions) flush(rows []*state.Row) error {
+	for _, row := range rows {
+		s.mu.Lock()
+		opened := s.opened[row.Provider]
+		s.mu.Unlock()
+		if opened == nil || row.Status != state.StatusCreated {
+			continue
+		}
+		if session, _ := opened(); session != nil && session.Flush != nil {
+			if err := session.Flush(); err != nil {
+				return model.Errorf(model.ProviderError, model.ClassOf(err), "%s could not be made durable and is not confirmed: %w", row.ID, err)
+			}
+		}
+	}
+	return nil
+}
+
 // accessTo gives credentials whose values become secrets of the run (EX-41).
 func (s *sessions) accessTo(ctx context.Context, name string) (model.Settings, model.Credentials, error) {
 	if s.access == nil {

@@ -248,3 +248,22 @@ func TestOperationTimeouts(t *testing.T) {
 		})
 	}
 }
+
+// No row says that a call succeeded before its provider has made that durable.
+func TestNothingIsConfirmedWithoutFlush(t *testing.T) {
+	for reason, from := range map[string][]ir.Node{"create": nil, "update": {thing("a", "k", "0")}, "replace": {thing("a", "old", "1")}} {
+		b := newBench(t)
+		b.mustApply(from)
+		b.adjust = func(r *apply.Run) {
+			r.Provider = b.opening(func(_ model.Settings, _ model.Credentials, s *model.Session) error {
+				s.Flush = func() error { return errBroken }
+				return nil
+			})
+		}
+		_, err := b.apply([]ir.Node{thing("a", "k", "1")})
+		wantError(t, err, model.ProviderError, "could not be made durable")
+		if len(apply.InFlight(b.snapshot())) != 1 {
+			t.Errorf("%s: the row is confirmed", reason)
+		}
+	}
+}

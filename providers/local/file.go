@@ -10,8 +10,9 @@ import (
 
 // files are the operations of local.File.
 type files struct {
-	policy policy
-	locks  *stripes
+	policy  policy
+	locks   *stripes
+	flusher *flusher
 }
 
 // Create writes a file, also over what an interrupted create left there.
@@ -73,6 +74,7 @@ func (f files) writeFile(ctx context.Context, r *model.Request) (model.Outputs, 
 	if err := at.write(r.Guard, []byte(content)); err != nil {
 		return nil, err
 	}
+	f.flusher.renamed(at)
 	return model.Outputs{fieldPath: path, fieldChecksum: checksum([]byte(content))}, nil
 }
 

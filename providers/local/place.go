@@ -46,7 +46,7 @@ func (p *place) shared() string {
 // crash leaves at most the place's own temporary, which the next write or delete
 // removes (6.3 rule 4). The guard is asked before everything that others would see: where it
 // refuses, the temporary stays, for the next holder of the lock may be writing one of that
-// name.
+// name. The rename is durable once the folder is flushed.
 func (p *place) write(guard *model.Guard, content []byte) error {
 	if p.quota != nil {
 		if err := p.withinQuota(int64(len(content))); err != nil {
@@ -78,7 +78,7 @@ func (p *place) write(guard *model.Guard, content []byte) error {
 		_ = guard.Do(remove)
 		return err
 	}
-	return syncFolder(dir)
+	return nil
 }
 
 func writeSynced(guard *model.Guard, dir *os.Root, name string, content []byte, mode fs.FileMode) error {
