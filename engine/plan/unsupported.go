@@ -97,7 +97,7 @@ func (c *Change) recordedEdges() []string {
 // rename that keeps the path: the node that goes would take the other's object along,
 // since deletes come last.
 func (p *Plan) handsOver() error {
-	if p.schemas == nil || p.Compilation == nil {
+	if p.schemas == nil || p.Compilation == nil || !slices.ContainsFunc(p.Changes, func(c Change) bool { return c.Actionable() }) {
 		return nil
 	}
 	declared := map[string]string{} // type and address → node, what this run leaves alone included
