@@ -381,13 +381,14 @@ func TestProgress(t *testing.T) {
 	var told bytes.Buffer
 	b := newProgress(screen{Writer: &told, width: 30}, &plan.Plan{Changes: []plan.Change{{NodeID: "s:t.T:a", Action: plan.Create}, {NodeID: "s:t.T:b", Action: plan.Noop}}})
 	for _, e := range []apply.Event{
-		{Phase: "run_start"}, {Phase: "node_start", NodeID: "s:t.T:a"}, {Phase: "node_finish", NodeID: "s:t.T:a"},
+		{Phase: "run_start"}, {Phase: "node_start", NodeID: "s:t.T:a"},
+		{Phase: apply.EventProgress, NodeID: "s:t.T:a", Detail: map[string]any{"message": "booting"}}, {Phase: "node_finish", NodeID: "s:t.T:a"},
 		{Phase: "node_start", NodeID: "s:t.T:" + strings.Repeat("long", 20)}, {Phase: "rollback_start"}, {Phase: "rollback_node", NodeID: "s:t.T:a"}, {Phase: "run_finish"},
 	} {
 		b.tell(e)
 	}
 	lines := strings.Split(told.String(), "\r\x1b[K")
-	want := []string{"", "0/1 done, 1 at work: t.T:a", "1/1 done", "1/1 done, 1 at work: t.T:lon…", "0 rolled back, 1 at work: t.…", "1 rolled back, 1 at work: t.…", ""}
+	want := []string{"", "0/1 done, 1 at work: t.T:a", "0/1 done, t.T:a: booting", "1/1 done", "1/1 done, 1 at work: t.T:lon…", "0 rolled back, 1 at work: t.…", "1 rolled back, 1 at work: t.…", ""}
 	if diff := cmp.Diff(want, lines); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -21,14 +21,15 @@ type failureDocument struct {
 }
 
 type failureBody struct {
-	Kind         model.Kind   `json:"kind"`
-	Message      string       `json:"message"`
-	NodeID       string       `json:"node_id,omitempty"`
-	Op           string       `json:"op,omitempty"`
-	ResourceType string       `json:"resource_type,omitempty"`
-	Line         int          `json:"line,omitempty"`
-	Col          int          `json:"col,omitempty"`
-	AlsoFailed   []alsoFailed `json:"also_failed,omitempty"`
+	Kind         model.Kind     `json:"kind"`
+	Message      string         `json:"message"`
+	NodeID       string         `json:"node_id,omitempty"`
+	Op           string         `json:"op,omitempty"`
+	ResourceType string         `json:"resource_type,omitempty"`
+	Provider     map[string]any `json:"provider,omitempty"` // model.Fault.Details
+	Line         int            `json:"line,omitempty"`
+	Col          int            `json:"col,omitempty"`
+	AlsoFailed   []alsoFailed   `json:"also_failed,omitempty"`
 }
 
 type alsoFailed struct {
@@ -69,6 +70,7 @@ func failure(err error) failureDocument {
 	e := typed(err)
 	body := failureBody{
 		Kind: e.Kind, Message: e.Error(), NodeID: e.NodeID, Op: e.Op, ResourceType: e.ResourceType, Line: e.Line, Col: e.Col,
+		Provider: e.Fault.Details(),
 	}
 	for _, also := range e.AlsoFailed {
 		body.AlsoFailed = append(body.AlsoFailed, alsoFailed{Kind: also.Kind, Message: also.Error()})

@@ -50,6 +50,7 @@ func (b *progress) tell(e apply.Event) {
 				break
 			}
 		}
+	case apply.EventProgress: // shown until the next event
 	case "rollback_start":
 		b.planned, b.done = 0, 0
 	case "run_finish":
@@ -62,7 +63,9 @@ func (b *progress) tell(e apply.Event) {
 	if b.planned == 0 {
 		line = fmt.Sprintf("%d rolled back", b.done)
 	}
-	if n := len(b.atWork); n > 0 {
+	if e.Phase == apply.EventProgress {
+		line += ", " + oneLine(fmt.Sprint(model.ShortID(e.NodeID), ": ", e.Detail["message"]))
+	} else if n := len(b.atWork); n > 0 {
 		line += fmt.Sprintf(", %d at work: %s", n, oneLine(model.ShortID(b.atWork[n-1])))
 	}
 	fmt.Fprint(b, "\r\x1b[K"+safetext.Clip(line, b.width-1))

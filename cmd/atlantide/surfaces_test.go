@@ -135,6 +135,9 @@ func checkRenderers(t *testing.T, name, other string) {
 	b := newProgress(screen{Writer: &drawn, width: 30}, &plan.Plan{})
 	b.tell(apply.Event{Phase: "node_start", NodeID: "s:" + name})
 	seen(t, "progress", strings.TrimPrefix(drawn.String(), "\r\x1b[K"))
+	drawn.Reset()
+	b.tell(apply.Event{Phase: apply.EventProgress, Detail: map[string]any{"message": other}})
+	seen(t, "progress of a call", strings.TrimPrefix(drawn.String(), "\r\x1b[K"))
 	checkDocument(t, strings.ToValidUTF8(name, "?"), strings.ToValidUTF8(other, "?"))
 }
 
