@@ -47,7 +47,7 @@ func runCommands(ctx context.Context, w io.Writer, program string, count int) (e
 			if err := step.run(filepath.Join(root, fmt.Sprint(round))); err != nil {
 				return fmt.Errorf("%s: %w", step.name, err)
 			}
-			steps[i].times = append(step.times, time.Since(began))
+			steps[i].times = append(steps[i].times, time.Since(began))
 		}
 	}
 	fmt.Fprintf(w, "| %d resources | median | fastest to slowest |\n|---|---|---|\n", commandNodes)
