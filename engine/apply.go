@@ -139,9 +139,13 @@ func (e *Engine) locked(ctx context.Context, s session, h *held, result *Result)
 	if err := e.move(ctx, s, h, p); err != nil {
 		return err
 	}
+	owner, err := s.at.ensureOwner(ctx, s.owner, h.Fence(), e.NewID)
+	if err != nil {
+		return err
+	}
 	run := &apply.Run{
 		Provider: e.provider, Schemas: e.Registry.Schemas(), Store: s.at.Store, Partition: s.at.Partition, Lease: h,
-		Owner: s.owner, Access: s.access, Source: s.source,
+		Owner: owner, Access: s.access, Source: s.source,
 		Parallelism: cmp.Or(s.parallelism, e.parallelism()), NodeTimeout: e.nodeTimeout(), DrainGrace: e.drainGrace(),
 		Backoff: e.backoff(), Now: e.Now, NewID: e.NewID, Events: h.narrator.events(), Gate: s.gate, Secrets: s.secrets,
 		Retain: s.retain,

@@ -16,16 +16,17 @@ import (
 // the rest is returned beside it.
 func (e *Engine) Refresh(ctx context.Context, req RefreshRequest) (*apply.Drift, error) {
 	r := &apply.Refresh{
-		Provider: e.provider, Schemas: e.Registry.Schemas(), Owner: req.Owner, Access: req.Access, Source: req.Source,
+		Provider: e.provider, Schemas: e.Registry.Schemas(), Access: req.Access, Source: req.Source,
 		Parallelism: cmp.Or(req.Parallelism, e.parallelism()), NodeTimeout: e.nodeTimeout(), DrainGrace: e.drainGrace(),
 		Secrets: secretsForRun(req.Secrets), Prune: req.Prune,
 	}
 	if !req.Write {
+		r.Owner = recordedOwner(req.Owner, req.Snapshot)
 		return r.Run(ctx, req.Snapshot)
 	}
 	var drift *apply.Drift
 	err := e.recording(ctx, req.Place, func(record *apply.Record, now *state.Snapshot) error {
-		r.Record = record
+		r.Record, r.Owner = record, recordedOwner(req.Owner, now)
 		var err error
 		drift, err = r.Run(ctx, known(req.Snapshot, now))
 		return err
@@ -58,7 +59,7 @@ func (e *Engine) Import(ctx context.Context, req ImportRequest) (*apply.ImportRe
 		return nil, err
 	}
 	m := &apply.Import{
-		Provider: e.provider, Schemas: e.Registry.Schemas(), Compilation: req.Compilation, Graph: g, Owner: req.Owner, Access: req.Access,
+		Provider: e.provider, Schemas: e.Registry.Schemas(), Compilation: req.Compilation, Graph: g, Access: req.Access,
 		NodeTimeout: e.nodeTimeout(), DrainGrace: e.drainGrace(), NewID: e.NewID,
 		Secrets: secretsForRun(req.Secrets), Force: req.Force, AllowDrift: req.AllowDrift,
 	}
@@ -67,11 +68,12 @@ func (e *Engine) Import(ctx context.Context, req ImportRequest) (*apply.ImportRe
 		if err != nil {
 			return nil, err
 		}
+		m.Owner = recordedOwner(req.Owner, snapshot)
 		return m.Run(ctx, snapshot, requests)
 	}
 	var report *apply.ImportReport
 	err = e.recording(ctx, req.Place, func(record *apply.Record, now *state.Snapshot) error {
-		m.Record = record
+		m.Record, m.Owner = record, recordedOwner(req.Owner, now)
 		var err error
 		report, err = m.Run(ctx, now, requests)
 		return err

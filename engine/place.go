@@ -1,9 +1,11 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
@@ -13,6 +15,9 @@ type Place struct {
 	Partition string
 	Store     state.Store
 	Locker    lease.Locker
+	// Identities is set for a state that is an installation by itself, as on the command line. Its
+	// first run gives it an id, which from then on replaces the Installation of a request's Owner.
+	Identities state.Identities
 	// Secrets may be nil: then no handle resolves and nothing is sealed or opened. State
 	// administration needs them only to move sealed values between partitions.
 	Secrets Secrets
@@ -30,4 +35,21 @@ func (p Place) WithSecrets(s Secrets) Place {
 // Load reads the current state of the partition.
 func (p Place) Load(ctx context.Context) (*state.Snapshot, error) {
 	return p.Store.Load(ctx, p.Partition)
+}
+
+// recordedOwner is the owner for provider calls that change nothing.
+func recordedOwner(owner model.Owner, s *state.Snapshot) model.Owner {
+	if s != nil {
+		owner.Installation = cmp.Or(s.InstallationID, owner.Installation)
+	}
+	return owner
+}
+
+// ensureOwner is the owner for provider calls that change resources. It is settled under the
+// lock, so that neither another first run nor a restore can change it afterwards.
+func (p Place) ensureOwner(ctx context.Context, owner model.Owner, fence model.Fence, newID func() string) (_ model.Owner, err error) {
+	if p.Identities != nil {
+		owner.Installation, err = p.Identities.EnsureInstallationID(ctx, p.Partition, fence, newID())
+	}
+	return owner, err
 }

@@ -15,7 +15,7 @@ import (
 // declared of its types. No provider is called otherwise, nothing is written. A plan that
 // would destroy what is protected is returned beside its error, to be shown (PL-1).
 func (e *Engine) Plan(ctx context.Context, req PlanRequest) (*plan.Plan, error) {
-	if err := e.validate(ctx, req.Compilation.Document, req.Owner, req.Compilation.Source); err != nil {
+	if err := e.validate(ctx, req.Compilation.Document, recordedOwner(req.Owner, req.Snapshot), req.Compilation.Source); err != nil {
 		return nil, req.Compilation.Located(err)
 	}
 	in := plan.Input{

@@ -94,7 +94,7 @@ func resealed(s *state.Snapshot, reseal func(v any, owner, field string) (any, e
 
 func copied(s *state.Snapshot) *state.Snapshot {
 	out := state.NewSnapshot()
-	out.Serial = s.Serial
+	out.Serial, out.InstallationID = s.Serial, s.InstallationID
 	for id, row := range s.Rows {
 		out.Rows[id] = row.Clone()
 	}

@@ -97,7 +97,7 @@ func (e *Engine) adopted(s *state.Snapshot) *state.Snapshot {
 		return row
 	}
 	out := state.NewSnapshot()
-	out.Serial = s.Serial
+	out.Serial, out.InstallationID = s.Serial, s.InstallationID
 	maps.Copy(out.Outputs, s.Outputs)
 	for id, row := range s.Rows {
 		out.Rows[id] = complete(row)

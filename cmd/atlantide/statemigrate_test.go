@@ -101,3 +101,36 @@ func TestStateMigrationTellsOfTheKey(t *testing.T) {
 	}
 	d.run("migrate-two-keys", exitOK, "migrate", "--from", "data/local.db", "--force", "-y")
 }
+
+func TestInstallationIDGoesWithTheState(t *testing.T) {
+	d := remoteDesk(t, "")
+	if err := os.RemoveAll(".atlantis"); err != nil { // the desk's broken components
+		t.Fatal(err)
+	}
+	write(t, "infra.py", "from atlantide.providers.local import Null\nNull('a')\n")
+	idAfter := func(path, command string) string {
+		t.Helper()
+		if _, stderr, code := atlantide(t.Context(), strings.Fields(command)...); code != exitOK {
+			t.Fatalf("%s: exit code %d: %s", command, code, stderr)
+		}
+		return loadState(t, d.opened(path)).InstallationID
+	}
+	if id := idAfter("a.db", "plan infra.py --state a.db"); id != "" || isFile("a.db") {
+		t.Errorf("a plan made a state, with the id %q", id)
+	}
+	first := idAfter("a.db", "apply infra.py --state a.db -y")
+	for _, c := range []struct {
+		reason, path, command string
+		same                  bool
+	}{
+		{"another state has its own", "b.db", "apply infra.py --state b.db -y", false},
+		{"a migration carries it", "", "state migrate --from a.db -y", true},
+		{"a backup leaves it", "", "state backup kept", true},
+		{"a restore brings it with the nodes", "b.db", "state restore kept --state b.db --force -y", true},
+		{"later runs keep it", "", "destroy -y", true},
+	} {
+		if id := idAfter(c.path, c.command); id == "" || (id == first) != c.same {
+			t.Errorf("%s: %q, the first state has %q", c.reason, id, first)
+		}
+	}
+}

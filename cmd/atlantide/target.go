@@ -113,7 +113,7 @@ func (o *stateOpener) targetOf(ctx context.Context, p *project.Project, given st
 	if p.Profile != "" {
 		t.Label += " (profile " + p.Profile + ")"
 	}
-	t.Store = t.store
+	t.Store, t.Identities = t.store, t.store
 	t.Locker = &lease.Stored{Records: t.store, Partition: t.Partition, Times: times}
 	return t, nil
 }
@@ -139,9 +139,10 @@ func (t *target) loadForPlan(ctx context.Context) (*state.Snapshot, error) {
 	return t.Load(ctx)
 }
 
-// owner is who the resources of the state belong to.
+// owner is who the resources of the state belong to. The engine fills in the state's installation
+// id; the nil UUID stands for it in reads before the first run, and no resource ever carries it.
 func (t *target) owner() model.Owner {
-	return model.Owner{Installation: state.CommandLineInstallation, Partition: t.Partition}
+	return model.Owner{Installation: uuid.Nil.String(), Partition: t.Partition}
 }
 
 // holder is who holds the lock of the state; "" = nobody.

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 )
@@ -12,9 +13,10 @@ func Merge(batches ...Batch) Batch {
 		return batches[0]
 	}
 	var rows, pending, outputs = changes[*Row]{}, changes[*PendingDestroy]{}, changes[Output]{}
-	ahead := false
+	ahead, installationID := false, ""
 	for _, b := range batches {
 		ahead = ahead || b.Ahead
+		installationID = cmp.Or(b.InstallationID, installationID)
 		rows.remove(b.DeleteRows)
 		for _, r := range b.PutRows {
 			rows[r.ID] = change[*Row]{put: true, value: r}
@@ -28,7 +30,7 @@ func Merge(batches ...Batch) Batch {
 			outputs[key] = change[Output]{put: true, value: o}
 		}
 	}
-	merged := Batch{SetOutputs: map[string]Output{}, Ahead: ahead}
+	merged := Batch{SetOutputs: map[string]Output{}, Ahead: ahead, InstallationID: installationID}
 	merged.PutRows, merged.DeleteRows = rows.list()
 	merged.PutPending, merged.DeletePending = pending.list()
 	for key, c := range outputs {
@@ -68,9 +70,9 @@ func (c changes[T]) list() (put []T, removed []string) {
 }
 
 // Replacement is the batch that makes next of current: its rows, pending destroys and
-// outputs and no others (RF-24).
+// outputs and no others (RF-24), and its installation id if it has one.
 func Replacement(current, next *Snapshot) Batch {
-	b := Batch{SetOutputs: map[string]Output{}}
+	b := Batch{SetOutputs: map[string]Output{}, InstallationID: next.InstallationID}
 	b.PutRows, b.DeleteRows = replaced(current.Rows, next.Rows)
 	b.PutPending, b.DeletePending = replaced(current.Pending, next.Pending)
 	for key := range current.Outputs {

@@ -12,6 +12,7 @@ import (
 type Backend interface {
 	Store
 	Locks
+	Identities
 	io.Closer
 	// Label names the store without its credentials (RF-28).
 	Label() string

@@ -11,7 +11,9 @@ import (
 // What a command line uses is one partition of a store, the same in every store, so that
 // what is sealed for it opens after a move to another one (ST-17, ST-19, SC-11).
 const (
-	CommandLinePartition    = "89b54df4-6e70-55f4-bf18-7fceb3008ef4"
+	CommandLinePartition = "89b54df4-6e70-55f4-bf18-7fceb3008ef4"
+	// CommandLineInstallation sets that partition apart from those of operators. It owns no
+	// resources: see Identities.
 	CommandLineInstallation = "command-line"
 )
 

@@ -74,6 +74,8 @@ type Snapshot struct {
 	Rows    map[string]*Row
 	Pending map[string]*PendingDestroy // by NodeID
 	Outputs map[string]Output          // by key "{stack}:{name}"
+	// InstallationID is "" before the first run, and in an operator's partitions; see Identities.
+	InstallationID string
 }
 
 // Halves is every row by its id, then the old half of every replace that is not finished.
@@ -96,6 +98,8 @@ type Batch struct {
 	DeletePending []string
 	SetOutputs    map[string]Output
 	RemoveOutputs []string // removed before SetOutputs lands
+	// InstallationID replaces the partition's, unless it is "": restored rows bring their owner.
+	InstallationID string
 	// Ahead says that the batch is written ahead of a change of the world: it commits only
 	// while CheckFence is nil, whatever that looks at beside the fence (EX-18).
 	Ahead bool

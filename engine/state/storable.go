@@ -53,6 +53,9 @@ func (b Batch) CheckStorable() error {
 // Measure is CheckStorable, and the size of what the batch puts in bytes of JSON, escapes
 // not counted.
 func (b Batch) Measure() (size int, err error) {
+	if err := CheckInstallationID(b.InstallationID); err != nil {
+		return 0, err
+	}
 	for _, r := range b.PutRows {
 		n, err := r.measure()
 		if err != nil {

@@ -6,6 +6,7 @@
 package memory
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -14,7 +15,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Store implements state.Store and state.Locks. The zero value is not usable; see New.
+// Store implements state.Store, state.Locks and state.Identities. The zero value is not usable; see New.
 type Store struct {
 	Now func() time.Time // what locks end by; nil = time.Now; not to be changed in use
 
@@ -30,6 +31,8 @@ type partition struct {
 	rows    map[string]*state.Row
 	pending map[string]*state.PendingDestroy
 	outputs map[string]state.Output
+
+	installationID string
 }
 
 // New makes an empty store.
@@ -69,6 +72,8 @@ func (s *Store) Load(_ context.Context, name string) (*state.Snapshot, error) {
 		Rows:    make(map[string]*state.Row, len(p.rows)),
 		Pending: make(map[string]*state.PendingDestroy, len(p.pending)),
 		Outputs: make(map[string]state.Output, len(p.outputs)),
+
+		InstallationID: p.installationID,
 	}
 	for id, row := range p.rows {
 		snapshot.Rows[id] = row.Clone()
@@ -120,8 +125,21 @@ func (s *Store) Commit(_ context.Context, name string, fence model.Fence, batch 
 	for key, output := range batch.SetOutputs {
 		p.outputs[key] = output.Clone()
 	}
+	p.installationID = cmp.Or(batch.InstallationID, p.installationID)
 	p.serial++
 	return nil
+}
+
+// EnsureInstallationID implements state.Identities.
+func (s *Store) EnsureInstallationID(_ context.Context, name string, fence model.Fence, candidate string) (string, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p := s.partition(name)
+	if err := p.check(name, fence); err != nil {
+		return "", err
+	}
+	p.installationID = cmp.Or(p.installationID, candidate)
+	return p.installationID, nil
 }
 
 func (s *Store) partition(name string) *partition {

@@ -17,18 +17,18 @@ import (
 // commitStatement writes a batch. Its first part is the fence (LS-13): the update of
 // the partition's row, whose predicate the server evaluates again after it waited for
 // another writer or claimant; everything else joins what it returns, so that without
-// that row nothing is written. $11 and $12 name the plan that must run, if any. A JSON null
+// that row nothing is written. $12 and $13 name the plan that must run, if any. A JSON null
 // arrives as an SQL one. Keys that are both removed and put are put.
 //
 // A removal of nothing says so before it looks at the table: without statistics of a young
 // table the server would read the whole partition for it, at every commit.
 const commitStatement = `
 with fenced as (
-  update partitions set serial = serial + 1
+  update partitions set serial = serial + 1, installation_id = coalesce(nullif($11, ''), installation_id)
   where id = $1 and epoch = $2 and holder = $3 and deleted_at is null
     and not exists (select from schema_migrations where version > $4)
-    and ($11::uuid is null or exists (select from plans r
-      where r.partition_id = $1 and r.plan_id = $11 and r.status = 'Applying' and r.epoch = $2 and r.plan_hash = $12))
+    and ($12::uuid is null or exists (select from plans r
+      where r.partition_id = $1 and r.plan_id = $12 and r.status = 'Applying' and r.epoch = $2 and r.plan_hash = $13))
   returning id, epoch
 ), deleted_nodes as (
   delete from nodes n using fenced f where cardinality($5::text[]) > 0 and n.partition_id = f.id and n.id = any($5)
@@ -101,7 +101,7 @@ func (s *Store) commitUnder(ctx context.Context, partition string, fence model.F
 	}, func(ctx context.Context) error { return s.convert(ctx, what, partition, fence) })
 }
 
-// commitArguments are $5 to $10.
+// commitArguments are $5 to $11.
 func commitArguments(b state.Batch) ([]any, error) {
 	rows := make(map[string]record, len(b.PutRows))
 	for _, r := range b.PutRows {
@@ -131,7 +131,7 @@ func commitArguments(b state.Batch) ([]any, error) {
 		}
 		args = append(args, without(part.removed, part.put), documents)
 	}
-	return args, nil
+	return append(args, b.InstallationID), nil
 }
 
 func sources(o state.Output) []any {

@@ -22,7 +22,10 @@ import (
 var migrationFiles embed.FS
 
 // supportedVersion is the schema that this release writes: its last migration.
-const supportedVersion = 7
+const supportedVersion = 8
+
+// readableVersion is the oldest schema whose state and locks are read without migrating it.
+const readableVersion = 7
 
 // migrationTimeout bounds all migrations of one start, the wait for another process
 // that is at it included.

@@ -141,6 +141,7 @@ func TestNewerSchema(t *testing.T) {
 			_, err := running.Plans().Advance(ctx, partition, plan.ID, planned, state.PlanApplying, "", &first)
 			return err
 		},
+		"EnsureInstallationID":  func() error { _, err := running.EnsureInstallationID(ctx, partition, first, partition); return err },
 		"RecordSealingKey":      func() error { _, err := running.RecordSealingKey(ctx, "", "00000000"); return err },
 		"Mark":                  func() error { return running.Mark(ctx, partition, 1, "x") },
 		"a replica that starts": func() error { _, err := open(t, dsn).Load(ctx, partition); return err },
@@ -248,5 +249,23 @@ func TestReadingMakesNoTables(t *testing.T) {
 	statetest.TakeEpoch(t, s, statetest.NewPartition(t, s), "writer")
 	if version, err := s.schemaVersion(t.Context()); err != nil || version != supportedVersion {
 		t.Errorf("schema version %d, %v, want %d once something is written", version, err, supportedVersion)
+	}
+}
+
+func TestReadingMigratesNothing(t *testing.T) {
+	s := open(t, devenv.Database(t))
+	if err := s.migrateTo(t.Context(), readableVersion); err != nil {
+		t.Fatal(err)
+	}
+	id := uuid.NewString()
+	exec(t, s, "insert into partitions (id, installation, namespace, name, serial) values ($1, $2, 'a', 'web', 3)", id, installation)
+	if got, err := s.Load(t.Context(), id); err != nil || got.Serial != 3 || got.InstallationID != "" {
+		t.Errorf("%+v, %v", got, err)
+	}
+	if _, err := s.Holds(t.Context(), id); err != nil {
+		t.Error(err)
+	}
+	if version, err := s.schemaVersion(t.Context()); err != nil || version != readableVersion {
+		t.Errorf("version %d, %v", version, err)
 	}
 }

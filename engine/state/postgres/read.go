@@ -45,7 +45,7 @@ func (s *Store) Load(ctx context.Context, partition string) (snapshot *state.Sna
 		snapshot = state.NewSnapshot()
 		meter := state.MeterLoad(ctx)
 		batch := &pgx.Batch{}
-		batch.Queue("select serial from partitions where id = $1", id).Query(func(rows pgx.Rows) error { return loadSerial(rows, snapshot) })
+		batch.Queue(headerQuery, id).Query(func(rows pgx.Rows) error { return loadHeader(rows, snapshot) })
 		batch.Queue(rowsQuery, id).Query(func(rows pgx.Rows) error { return loadRows(rows, snapshot, meter) })
 		batch.Queue("select node_id, row::text, mode from pending_destroys where partition_id = $1", id).Query(func(rows pgx.Rows) error { return loadPending(rows, snapshot, meter) })
 		batch.Queue("select key, value::text, sensitive, source_nodes from outputs where partition_id = $1", id).Query(func(rows pgx.Rows) error { return loadOutputs(rows, snapshot, meter) })
@@ -66,9 +66,15 @@ func (s *Store) Load(ctx context.Context, partition string) (snapshot *state.Sna
 	return snapshot, nil
 }
 
-func loadSerial(rows pgx.Rows, into *state.Snapshot) error {
+// headerQuery reads the id through JSON, because a schema of readableVersion lacks the column.
+const headerQuery = "select serial, coalesce(to_jsonb(p) ->> 'installation_id', '') from partitions p where id = $1"
+
+func loadHeader(rows pgx.Rows, into *state.Snapshot) error {
 	for rows.Next() {
-		if err := rows.Scan(&into.Serial); err != nil {
+		if err := rows.Scan(&into.Serial, &into.InstallationID); err != nil {
+			return err
+		}
+		if err := state.CheckInstallationID(into.InstallationID); err != nil {
 			return err
 		}
 	}

@@ -198,36 +198,34 @@ func (s *Store) doEither(ctx context.Context, what string, ours, older func(cont
 }
 
 // readEither is doEither for what finds nothing in a schema that nobody has written yet. It
-// makes no tables: a plan writes nothing, and its user may have no right to.
+// makes no tables and migrates none that it can read: a plan writes nothing, its user may have
+// no right to, and a migration would lock out whoever still runs the release before.
 func (s *Store) readEither(ctx context.Context, what string, ours, older func(context.Context) error) error {
 	if !s.migrated.Load() {
-		switch unwritten, err := s.unwritten(ctx); {
+		ctx, cancel := context.WithTimeout(ctx, s.options.Timeout)
+		defer cancel()
+		switch version, err := s.foundVersion(ctx); {
+		case errors.Is(err, errOlderForm):
 		case err != nil:
 			return failure(what, err)
-		case unwritten:
+		case version == 0:
 			return nil
+		case version >= readableVersion && version < supportedVersion:
+			return failure(what, ours(ctx))
 		}
 	}
 	return s.doEither(ctx, what, ours, older)
 }
 
-// unwritten reports whether the schema has no tables, of this form or the older one.
-func (s *Store) unwritten(ctx context.Context) (unwritten bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, s.options.Timeout)
-	defer cancel()
-	err = again(func(ctx context.Context) error {
-		version, err := s.schemaVersion(ctx)
-		if err != nil || version > 0 {
+// foundVersion is 0 for a schema without tables; one of the older form gives errOlderForm.
+func (s *Store) foundVersion(ctx context.Context) (version int64, err error) {
+	err = again(func(ctx context.Context) (err error) {
+		if version, err = s.schemaVersion(ctx); err != nil || version > 0 {
 			return err
 		}
-		err = s.refuseOlder(ctx)
-		unwritten = err == nil
-		return err
+		return s.refuseOlder(ctx)
 	})(ctx)
-	if errors.Is(err, errOlderForm) {
-		err = nil
-	}
-	return unwritten, err
+	return version, err
 }
 
 // attempt sees to the tables and runs an operation of ours.

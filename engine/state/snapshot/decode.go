@@ -246,6 +246,9 @@ func addNode(s *state.Snapshot, id string, node any) error {
 	if err := readOutputs(s, id, doc[outputsKey]); err != nil {
 		return err
 	}
+	if err := readInstallationID(s, id, doc[installationKey]); err != nil {
+		return err
+	}
 	row, err := state.RowFromDocument(doc)
 	if err != nil {
 		return err
@@ -281,6 +284,21 @@ func rowObject(id string, node any) (map[string]any, error) {
 	default:
 		return nil, fmt.Errorf("node %+.80q has the status %+.80q, which this release does not know", id, fmt.Sprint(doc["status"]))
 	}
+}
+
+func readInstallationID(s *state.Snapshot, node string, value any) error {
+	if value == nil {
+		return nil
+	}
+	id, _ := value.(string)
+	switch {
+	case id == "" || state.CheckInstallationID(id) != nil:
+		return fmt.Errorf("the '%s' of node %+.80q is not a lower-case UUID", installationKey, node)
+	case s.InstallationID != "" && s.InstallationID != id:
+		return errors.New("it has two installation ids")
+	}
+	s.InstallationID = id
+	return nil
 }
 
 func readPending(s *state.Snapshot, base string, entries any) error {

@@ -65,6 +65,7 @@ func Encode(s *state.Snapshot) ([]byte, error) {
 		}
 	}
 	addOutputs(nodes, kept)
+	addInstallationID(nodes, s.InstallationID)
 	data, err := model.EncodeJSON(map[string]any{
 		"fences": map[string]any{}, "gen": int64(0), "journal": map[string]any{"epoch": "", "format": int64(1)}, "max_fence": int64(0),
 		"nodes": nodes, "outputs": outputs, "owm": map[string]any{}, "serial": s.Serial, "version": int64(Version), "wm": map[string]any{},
@@ -110,9 +111,19 @@ func escape(data []byte) []byte {
 
 // Keys of a row beyond those of the format; other readers pass over them.
 const (
-	pendingKey = "pending_destroys"
-	outputsKey = "output_records"
+	pendingKey      = "pending_destroys"
+	outputsKey      = "output_records"
+	installationKey = "installation_id"
 )
+
+// addInstallationID keeps the id with the first row, since only rows may have further keys (ST-6).
+// A state without rows owns nothing, and needs no id.
+func addInstallationID(nodes map[string]any, id string) {
+	if id != "" && len(nodes) > 0 {
+		first := slices.Min(slices.Collect(maps.Keys(nodes)))
+		nodes[first].(map[string]any)[installationKey] = id
+	}
+}
 
 // rowDocument is the row with the columns of the format, and of ours those that are not
 // empty (ST-6).

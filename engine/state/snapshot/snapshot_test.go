@@ -328,3 +328,27 @@ func TestUnknownKeys(t *testing.T) {
 		t.Errorf("other readers do not see the old half: %v", fmt.Sprint(seen.Nodes))
 	}
 }
+
+func TestInstallationID(t *testing.T) {
+	const id = "5f0c1c2e-7c1f-4c7a-9d59-0f7f2a3a9a10"
+	s := state.NewSnapshot()
+	s.InstallationID = id
+	for _, node := range []string{"a", "b"} {
+		s.Rows[node] = &state.Row{ID: node, Status: state.StatusCreated}
+	}
+	for _, c := range []struct {
+		reason, old, with string
+		read              bool
+	}{
+		{"as it was written", "", "", true},
+		{"no UUID", id, "a/b", false},
+		{"another spelling would be another tag", id, strings.ToUpper(id), false},
+		{"no text", `"` + id + `"`, "1", false},
+		{"two of them", `"id":"b"`, `"id":"b","installation_id":"6` + id[1:] + `"`, false},
+	} {
+		file, err := Decode([]byte(strings.Replace(string(encode(t, s)), c.old, c.with, 1)))
+		if (err == nil) != c.read || c.read && file.InstallationID != id {
+			t.Errorf("%s: %+v, %v", c.reason, file, err)
+		}
+	}
+}

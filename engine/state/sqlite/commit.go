@@ -107,6 +107,11 @@ func changed(result sql.Result, err error) (bool, error) {
 
 // put does what the batch says. Keys that are both removed and put are put.
 func (s *Store) put(ctx context.Context, e *execution, partition string, epoch int64, b state.Batch) error {
+	if b.InstallationID != "" {
+		if err := writeInstallationID(ctx, e.tx, partition, b.InstallationID); err != nil {
+			return err
+		}
+	}
 	for _, id := range b.DeleteRows {
 		e.exec(ctx, deleteRow, partition, id)
 	}

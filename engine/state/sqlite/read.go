@@ -47,6 +47,9 @@ func (s *Store) Load(ctx context.Context, partition string) (*state.Snapshot, er
 			if snapshot.Serial, err = readSerial(ctx, tx, partition); err != nil {
 				return err
 			}
+			if snapshot.InstallationID, err = readInstallationID(ctx, tx, partition); err != nil {
+				return err
+			}
 			return errors.Join(loadRows(ctx, tx, partition, snapshot), loadPending(ctx, tx, partition, snapshot), loadOutputs(ctx, tx, partition, snapshot))
 		})
 	}, func(ctx context.Context) error {

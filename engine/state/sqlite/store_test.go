@@ -429,7 +429,7 @@ func TestFileWithoutEnvironments(t *testing.T) {
 	if err := s.Commit(t.Context(), partition, fence, state.Batch{PutRows: []*state.Row{row}}); err != nil {
 		t.Fatal(err)
 	}
-	execSQL(t, s, "alter table nodes drop column environment")
+	execSQL(t, s, "alter table nodes drop column environment; alter table partitions drop column installation_id")
 	execSQL(t, s, "delete from schema_migrations where version >= $1", environmentsVersion)
 	environment := func() string {
 		got, err := s.Load(t.Context(), partition)

@@ -21,6 +21,7 @@ import (
 type LockSubject interface {
 	state.Store
 	state.Locks
+	state.Identities
 	// Lapse lets as much time pass that every hold of now may be taken over.
 	Lapse(ctx context.Context) error
 }
@@ -32,7 +33,7 @@ func RunLocks(t *testing.T, newStore func(t *testing.T) LockSubject) {
 	for name, test := range map[string]func(*locks){
 		"FirstTake": firstTake, "Conflict": conflict, "SameHolderAgain": sameHolderAgain, "Release": release,
 		"TakeOver": takeOver, "RenewMovesTheEnd": renewMovesTheEnd, "Break": breakLock, "PartitionsAreApart": locksAreApart,
-		"OneOfManyTakes": oneOfManyTakes, "Machine": lockMachine,
+		"OneOfManyTakes": oneOfManyTakes, "Machine": lockMachine, "InstallationID": installationID,
 	} {
 		t.Run(name, func(t *testing.T) { test(&locks{T: t, LockSubject: newStore(t), ctx: t.Context()}) })
 	}
