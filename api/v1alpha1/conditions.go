@@ -11,6 +11,11 @@ const (
 	ConditionLocked           = "Locked"
 )
 
+// AbnormalConditions lists the condition types that are present only while they are true.
+func AbnormalConditions() []string {
+	return []string{ConditionReconciling, ConditionStalled, ConditionApprovalRequired, ConditionPolicyViolated, ConditionLocked}
+}
+
 // Reasons of the conditions.
 const (
 	// ReasonProgressing: this generation is being looked at for the first time.

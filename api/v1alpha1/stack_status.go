@@ -65,7 +65,7 @@ type StackStatus struct {
 
 	// Failure is present while the last try failed.
 	// +optional
-	Failure *StackFailure `json:"failure,omitempty"`
+	Failure *Failure `json:"failure,omitempty"`
 }
 
 // EarlyApproval is an approval that waits for its plan.
@@ -161,8 +161,8 @@ type StackOutputs struct {
 	Count int32 `json:"count"`
 }
 
-// StackFailure is about the tries that failed since the last success.
-type StackFailure struct {
+// Failure is about the tries that failed since the last success.
+type Failure struct {
 	// Count of failed tries in a row.
 	Count int32 `json:"count"`
 	// Class says who can mend it: User, Transient or Unknown.

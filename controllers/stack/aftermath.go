@@ -10,6 +10,10 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -50,7 +54,7 @@ func (r *Reconciler) remaining(ctx context.Context, n *run, result *engine.Resul
 		if c := &next.Changes[i]; c.Pending() {
 			name := nameOf(c.NodeID, 128)
 			if result != nil && result.Report != nil && result.Report.PutOff[c.NodeID] != "" {
-				name += " (" + cut(safetext.Line(result.Report.PutOff[c.NodeID]), 256) + ")"
+				name += " (" + clip.To(safetext.Line(result.Report.PutOff[c.NodeID]), 256) + ")"
 			}
 			left = append(left, name)
 		}
@@ -68,13 +72,13 @@ func unfinished(text string, left []string) outcome {
 	o := outcome{
 		label: labelApplied, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonProgressing,
 		message:  "applied " + text + "; whether anything is left to do is looked at next",
-		abnormal: []string{v1alpha1.ConditionReconciling}, again: againNow,
+		abnormal: condition.True(v1alpha1.ConditionReconciling), again: retry.Now,
 	}
 	if len(left) > 0 {
-		o.message = bounded("applied " + text + "; left for the next plan: " + listed(left))
-		o.failed = &failedTry{class: model.ClassTransient}
+		o.message = clip.Message("applied " + text + "; left for the next plan: " + listed(left))
+		o.failed = &retry.Failure{Class: model.ClassTransient}
 	}
-	o.event = &notice{eventNormal, v1alpha1.ReasonApplied, "Apply", o.message}
+	o.event = notice.Normal(v1alpha1.ReasonApplied, "Apply", o.message)
 	return o
 }
 
@@ -99,7 +103,7 @@ func aftermath(report *apply.Report) string {
 	if report.RollbackSkipped != nil {
 		text += "; " + safetext.Line(*report.RollbackSkipped)
 	}
-	return cut(text+mayBeLeft(report), maxMessage/3)
+	return clip.To(text+mayBeLeft(report), clip.MaxMessage/3)
 }
 
 // mayBeLeft names what a run may have left behind that nothing will find again, with why,
@@ -107,7 +111,7 @@ func aftermath(report *apply.Report) string {
 func mayBeLeft(report *apply.Report) string {
 	var reasons []string
 	for _, id := range slices.Sorted(maps.Keys(report.Orphaned)) {
-		reasons = append(reasons, nameOf(id, 128)+": "+cut(safetext.Line(report.Orphaned[id]), 256))
+		reasons = append(reasons, nameOf(id, 128)+": "+clip.To(safetext.Line(report.Orphaned[id]), 256))
 	}
 	if len(reasons) == 0 {
 		return ""
@@ -122,6 +126,6 @@ func (r *Reconciler) tellLeftBehind(sc *scope, result *engine.Result) {
 		return
 	}
 	if text := strings.TrimPrefix(mayBeLeft(result.Report), "; "); text != "" {
-		r.emit(sc.stack, &notice{eventWarning, v1alpha1.EventLeftBehind, "Apply", bounded(text)})
+		r.emit(sc.stack, notice.Warning(v1alpha1.EventLeftBehind, "Apply", clip.Message(text)))
 	}
 }

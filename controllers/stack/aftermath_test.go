@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
 	operatorsecrets "github.com/atlantide-org/atlantide-operator/controllers/internal/secrets"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
@@ -100,9 +101,9 @@ func TestUnfinishedBacksOff(t *testing.T) {
 	for range 4 {
 		o := unfinished("+0 ~1 ±0 -0", []string{"a"})
 		status = settle(status, stack, findings{}, o, noon)
-		delays = append(delays, delay(&stack.Spec, o.again, failures(&status)))
+		delays = append(delays, scheduleOf(&stack.Spec).Delay(o.again, failures(&status)))
 	}
-	if diff := cmp.Diff([]time.Duration{nowDelay, firstRetry, 2 * firstRetry, 4 * firstRetry}, delays); diff != "" {
+	if diff := cmp.Diff([]time.Duration{time.Millisecond, 10 * time.Second, 20 * time.Second, 40 * time.Second}, delays); diff != "" {
 		t.Error(diff)
 	}
 	if diff := cmp.Diff([]string{"Ready=False/Progressing", "Reconciling=True/Progressing"}, brief(status)); diff != "" {
@@ -256,7 +257,7 @@ func TestLeftBehindByARun(t *testing.T) {
 		report.Orphaned["demo:local.File:"+strings.Repeat("x", 1000)+strconv.Itoa(i)] = strings.Repeat("y", 1000)
 	}
 	r.tellLeftBehind(&scope{stack: stackAt(1)}, &engine.Result{Report: report})
-	if got := <-recorder.Events; len(got) > maxMessage+64 || len(aftermath(report)) > maxMessage/3 {
+	if got := <-recorder.Events; len(got) > clip.MaxMessage+64 || len(aftermath(report)) > clip.MaxMessage/3 {
 		t.Errorf("%d and %d bytes", len(got), len(aftermath(report)))
 	}
 }
@@ -293,7 +294,7 @@ func TestQuotedTextIsScrubbed(t *testing.T) {
 			t.Errorf("%s: %q quotes nothing", reason, o.message)
 		}
 		o = sc.scrubbed(o)
-		if strings.Contains(o.message, "sentinel") || o.event != nil && strings.Contains(o.event.note, "sentinel") {
+		if strings.Contains(o.message, "sentinel") || o.event != nil && strings.Contains(o.event.Note, "sentinel") {
 			t.Errorf("%s: it says %q, %+v", reason, o.message, o.event)
 		}
 	}

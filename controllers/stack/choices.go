@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
@@ -47,6 +48,6 @@ func parallelism(spec *v1alpha1.StackSpec) int {
 // secretsAge is how old what a plan saw of secrets may get: an interval, less what jitter
 // may take off it, so that the look after one interval plans again.
 func secretsAge(spec *v1alpha1.StackSpec) time.Duration {
-	interval := delay(spec, againInterval, 0)
+	interval := scheduleOf(spec).Delay(retry.Interval, 0)
 	return interval - interval/5
 }

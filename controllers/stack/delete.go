@@ -12,6 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -52,18 +55,18 @@ func (r *Reconciler) delete(ctx context.Context, sc *scope) outcome {
 // blocked is the outcome of a deletion that waits for a change by the user.
 func blocked(reason, message string) outcome {
 	return outcome{
-		label: labelStalled, ready: metav1.ConditionFalse, reason: reason, message: bounded(message),
-		abnormal: []string{v1alpha1.ConditionStalled},
-		event:    &notice{eventWarning, reason, "Delete", bounded(message)},
+		label: labelStalled, ready: metav1.ConditionFalse, reason: reason, message: clip.Message(message),
+		abnormal: condition.True(v1alpha1.ConditionStalled),
+		event:    notice.Warning(reason, "Delete", clip.Message(message)),
 	}
 }
 
 // orphan leaves the resources and their record, and says so once.
 func (r *Reconciler) orphan(ctx context.Context, sc *scope, snapshot *state.Snapshot) outcome {
 	count := len(snapshot.Rows) + len(snapshot.Pending)
-	o := r.finalize(ctx, sc, snapshot.Serial, state.EndedOrphaned, &notice{eventWarning, v1alpha1.EventOrphaned, "Delete", bounded(fmt.Sprintf(
+	o := r.finalize(ctx, sc, snapshot.Serial, state.EndedOrphaned, notice.Warning(v1alpha1.EventOrphaned, "Delete", clip.Message(fmt.Sprintf(
 		"%s managed by nobody from now on, as spec.deletion.policy Orphan says; recorded as partition %s: %s",
-		countedAre(count, "resource"), sc.partition(), listedNames(slices.Collect(maps.Keys(snapshot.Rows)))))})
+		countedAre(count, "resource"), sc.partition(), listedNames(slices.Collect(maps.Keys(snapshot.Rows)))))))
 	if o.label == labelOrphaned {
 		r.Metrics.Orphaned.Add(float64(count))
 	}
@@ -130,13 +133,13 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 		return o
 	}
 	r.tellLeftBehind(sc, result)
-	return r.finalize(detached(ctx), sc, sc.found.state.Serial, state.EndedDestroyed, &notice{eventNormal, v1alpha1.EventDestroyed, "Delete", bounded(destroyed)})
+	return r.finalize(detached(ctx), sc, sc.found.state.Serial, state.EndedDestroyed, notice.Normal(v1alpha1.EventDestroyed, "Delete", clip.Message(destroyed)))
 }
 
 // finalize removes the Lease, ends the partition as it was at that serial, and last
 // takes off the finalizer, with which the Stack is gone. The Lease comes first: one that
 // is held stands for a run that may still make something.
-func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why state.Ending, event *notice) outcome {
+func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why state.Ending, event *notice.Notice) outcome {
 	if err := r.Leases.Delete(ctx, sc.key(), sc.stack.UID); err != nil {
 		return refused(err, stageDestroy)
 	}
@@ -148,7 +151,7 @@ func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why 
 		return lookAgain()
 	}
 	// While there is an object that it is about, and once, also if that object stays.
-	if event != nil && r.memory.news(sc.key(), event.reason, string(sc.stack.UID)) {
+	if event != nil && r.memory.told.IsNew(sc.key(), event.Reason, string(sc.stack.UID)) {
 		r.emit(sc.stack, event)
 	}
 	before := sc.stack.DeepCopy()

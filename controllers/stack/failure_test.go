@@ -138,7 +138,7 @@ func TestCancel(t *testing.T) {
 	o.stop()
 	next := l.operate()
 	l.eventually(func(g gomega.Gomega) {
-		_, remembered := next.reconciler.memory.recall(keyOf(s))
+		_, remembered := next.reconciler.memory.seen.Get(keyOf(s))
 		g.Expect(remembered).To(gomega.BeTrue())
 	})
 	if now := l.read(s); now.ResourceVersion != s.ResourceVersion || next.spent().ProviderCalls != 0 {

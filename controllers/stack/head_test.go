@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -79,12 +80,12 @@ func TestStatusIsBounded(t *testing.T) {
 			t.Errorf("%s: a status of %d bytes (%v)", o.reason, len(text), err)
 		}
 		for _, c := range next.Conditions {
-			if len(c.Message) > maxMessage {
+			if len(c.Message) > clip.MaxMessage {
 				t.Errorf("%s: a message of %d bytes", o.reason, len(c.Message))
 			}
 		}
-		if o.event != nil && len(o.event.note) > maxMessage {
-			t.Errorf("%s: an event of %d bytes", o.reason, len(o.event.note))
+		if o.event != nil && len(o.event.Note) > clip.MaxMessage {
+			t.Errorf("%s: an event of %d bytes", o.reason, len(o.event.Note))
 		}
 	}
 }

@@ -14,6 +14,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -144,7 +148,8 @@ func (n *run) failed(err error, at stage, result *engine.Result) outcome {
 	o := refused(err, at)
 	o.lost = lockLost(err, report)
 	if n.verdict.approved() && o.reason == v1alpha1.ReasonPlanDrifted {
-		o.abnormal = append(o.abnormal, v1alpha1.ConditionApprovalRequired)
+		o.abnormal = append(o.abnormal, condition.Because(v1alpha1.ConditionApprovalRequired, v1alpha1.ReasonPlanDrifted,
+			"the approved plan is out of date; a plan with other changes needs its own approval"))
 	}
 	if o.reason == v1alpha1.ReasonApplyHalted {
 		o = o.because(n.reasonOfFailure(report))
@@ -172,10 +177,10 @@ func (n *run) reasonOfFailure(report *apply.Report) string {
 func (n *run) cancelled(err error, report *apply.Report) outcome {
 	o := outcome{
 		label: labelStalled, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonCancelled,
-		message:  bounded("cancelled as " + v1alpha1.AnnotationCancel + " asks; change the Stack, or request a reconcile, to go on: " + describe(err)),
-		abnormal: []string{v1alpha1.ConditionStalled}, concluded: concludedStalled,
+		message:  clip.Message("cancelled as " + v1alpha1.AnnotationCancel + " asks; change the Stack, or request a reconcile, to go on: " + describe(err)),
+		abnormal: condition.True(v1alpha1.ConditionStalled), concluded: concludedStalled,
 	}
-	o.event = &notice{eventWarning, o.reason, "Cancel", o.message}
+	o.event = notice.Warning(o.reason, "Cancel", o.message)
 	return o.with(aftermath(report))
 }
 
@@ -194,9 +199,9 @@ func (sc *scope) staysCancelled() bool {
 func (n *run) tooLong(err error, report *apply.Report) outcome {
 	o := outcome{
 		label: labelRetry, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonTimeout,
-		message:  bounded(fmt.Sprintf("not done within %s, the spec.timeout; it is tried again: %s", runTimeout(&n.scope.stack.Spec), said(err))),
-		abnormal: []string{v1alpha1.ConditionReconciling}, failed: &failedTry{class: model.ClassTransient}, again: againBackoff,
+		message:  clip.Message(fmt.Sprintf("not done within %s, the spec.timeout; it is tried again: %s", runTimeout(&n.scope.stack.Spec), said(err))),
+		abnormal: condition.True(v1alpha1.ConditionReconciling), failed: &retry.Failure{Class: model.ClassTransient}, again: retry.Backoff,
 	}
-	o.event = &notice{eventWarning, o.reason, "Reconcile", o.message}
+	o.event = notice.Warning(o.reason, "Reconcile", o.message)
 	return o.with(aftermath(report))
 }

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/google/uuid"
+	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -18,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
@@ -67,7 +69,7 @@ func TestLateWriteIsTold(t *testing.T) {
 				t.Fatalf("%d events", len(events.Items))
 			default:
 				e := events.Items[0]
-				if e.Reason != v1alpha1.EventLateWrite || e.Type != eventWarning || e.Regarding.Name != n.scope.stack.Name || !strings.Contains(e.Note, c.want) {
+				if e.Reason != v1alpha1.EventLateWrite || e.Type != corev1.EventTypeWarning || e.Regarding.Name != n.scope.stack.Name || !strings.Contains(e.Note, c.want) {
 					t.Errorf("%+v", e)
 				}
 			}
@@ -104,14 +106,14 @@ func TestLateNote(t *testing.T) {
 			}
 		}
 		rest := len(c.late) - max(named, 1)
-		if named != c.named || len(note) > maxMessage || strings.Contains(note, " more; compare") != (rest > 0) ||
+		if named != c.named || len(note) > clip.MaxMessage || strings.Contains(note, " more; compare") != (rest > 0) ||
 			rest > 0 && !strings.Contains(note, fmt.Sprintf(" and %d more; compare", rest)) || !strings.HasSuffix(note, "they should be") {
 			t.Errorf("%s: %d are named, want %d, in %d bytes: %s", c.reason, named, c.named, len(note), note)
 		}
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		late := rapid.SliceOfN(rapid.StringN(1, 400, 1200), 1, 60).Draw(t, "late")
-		if note := lateNote(late); len(note) > maxMessage || !utf8.ValidString(note) {
+		if note := lateNote(late); len(note) > clip.MaxMessage || !utf8.ValidString(note) {
 			t.Fatalf("%d bytes: %s", len(note), note)
 		}
 	})
@@ -172,7 +174,7 @@ func TestLostRunLeavesTheNextHoldersStatus(t *testing.T) {
 		}
 		o := refused(model.Errorf(model.LeaseLostError, model.ClassTransient, "the lock was lost"), stageRun)
 		o.lost = lost
-		written, err := r.writeOutcome(t.Context(), &scope{stack: loser, fingerprint: fingerprint{generation: 1}}, o)
+		written, err := r.writeOutcome(t.Context(), &scope{stack: loser}, o)
 		if written == lost || (err != nil) != lost {
 			t.Errorf("lost %t: written %t, %v", lost, written, err)
 		}

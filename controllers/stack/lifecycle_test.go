@@ -207,7 +207,7 @@ func (o *operator) caughtUp(s *v1alpha1.Stack) {
 	o.Helper()
 	o.cached(s)
 	o.eventually(func(g gomega.Gomega) {
-		seen, remembered := o.reconciler.memory.recall(keyOf(s))
+		seen, remembered := o.reconciler.memory.seen.Get(keyOf(s))
 		g.Expect(remembered && seen.uid == s.UID && seen.generation == s.Generation).To(gomega.BeTrue()) // not how it ended before
 	})
 }
@@ -446,7 +446,7 @@ func TestForeignStatusIsMended(t *testing.T) {
 	s := l.steady(o, l.create(l.stackOf("greeting", variantA())))
 	s = l.rewriteStatus(s, func(status *v1alpha1.StackStatus) {
 		status.Conditions[0].Status, status.Conditions[0].Reason = metav1.ConditionFalse, "Broken"
-		status.Failure = &v1alpha1.StackFailure{Count: 7, Class: "User", LastTime: metav1.Now()}
+		status.Failure = &v1alpha1.Failure{Count: 7, Class: "User", LastTime: metav1.Now()}
 	})
 	o.cached(s)
 	o.reconcile(s)

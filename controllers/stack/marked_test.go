@@ -98,7 +98,7 @@ func TestSaidSteady(t *testing.T) {
 		{"another generation", func(sc *scope) { sc.stack.Generation++ }, false},
 		{"a plan waits", func(sc *scope) { sc.stack.Status.Plan.Decision = v1alpha1.PlanPending }, false},
 		{"a run is under way", func(sc *scope) { sc.stack.Status.Lock = &v1alpha1.StackLock{} }, false},
-		{"a run failed", func(sc *scope) { sc.stack.Status.Failure = &v1alpha1.StackFailure{Count: 1} }, false},
+		{"a run failed", func(sc *scope) { sc.stack.Status.Failure = &v1alpha1.Failure{Count: 1} }, false},
 		{"it is not ready", func(sc *scope) { setReady(sc, metav1.ConditionFalse, v1alpha1.ReasonApplied) }, false},
 		{"it is ready for another reason", func(sc *scope) { setReady(sc, metav1.ConditionTrue, v1alpha1.ReasonProgressing) }, false},
 		{"it says nothing of an artifact", func(sc *scope) { sc.stack.Status.Artifact = nil }, false},

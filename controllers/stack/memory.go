@@ -3,13 +3,13 @@ package stack
 import (
 	"crypto/sha256"
 	"encoding/json"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/resourceversion"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/observation"
 )
 
 // memory remembers, per Stack, what its last conclusive reconcile saw, so that an
@@ -17,14 +17,12 @@ import (
 // twice. Losing it costs one compile and one query, or one plan; nothing is ever right
 // because of it (O-14).
 type memory struct {
-	mu    sync.Mutex
-	seen  map[types.NamespacedName]fingerprint
-	wrote map[types.NamespacedName]string            // resourceVersion of the last write
-	told  map[types.NamespacedName]map[string]string // what was told last, by reason
-	met   map[types.NamespacedName]bool              // was looked at
+	seen observation.Cache[fingerprint]
+	told notice.Ledger
+	met  observation.Cache[struct{}] // was looked at by this process
 	// purged is what was answered of the last request to purge. Its echo in status may not
 	// be written yet, or a part of the request may have to be tried again.
-	purged map[types.NamespacedName]answers
+	purged observation.Cache[answers]
 }
 
 // answers are the parts of a request to purge that were answered.
@@ -80,108 +78,33 @@ func (c conclusion) readsState() bool { return c != concludedUnread }
 // stalled reports whether a request to reconcile means more than an echo.
 func (c conclusion) stalled() bool { return c == concludedStalled || c == concludedUnread }
 
-func newMemory() *memory {
-	return &memory{
-		seen: map[types.NamespacedName]fingerprint{}, wrote: map[types.NamespacedName]string{},
-		told: map[types.NamespacedName]map[string]string{}, met: map[types.NamespacedName]bool{},
-		purged: map[types.NamespacedName]answers{},
-	}
-}
-
-func (m *memory) recall(key types.NamespacedName) (fingerprint, bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	s, ok := m.seen[key]
-	return s, ok
-}
-
-func (m *memory) keep(key types.NamespacedName, s fingerprint) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.seen[key] = s
-}
-
-func (m *memory) forget(key types.NamespacedName) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.seen, key)
-}
-
 // drop ends the memory of a Stack that is gone.
 func (m *memory) drop(key types.NamespacedName) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.seen, key)
-	delete(m.wrote, key)
-	delete(m.told, key)
-	delete(m.met, key)
-	delete(m.purged, key)
+	m.seen.Forget(key)
+	m.told.Forget(key)
+	m.met.Forget(key)
+	m.purged.Forget(key)
 }
 
 // answered reports whether a part of a request to purge was answered.
 func (m *memory) answered(key types.NamespacedName, request string, part int) bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	last := m.purged[key]
+	last, _ := m.purged.Get(key)
 	return last.request == request && last.parts[part]
 }
 
 // answer keeps that a part of a request to purge was answered; only the last request counts.
 func (m *memory) answer(key types.NamespacedName, request string, part int) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	last := m.purged[key]
+	last, _ := m.purged.Get(key)
 	if last.request != request {
 		last = answers{request: request}
 	}
 	last.parts[part] = true
-	m.purged[key] = last
+	m.purged.Put(key, last)
 }
 
 // meet reports whether a Stack is looked at for the first time.
 func (m *memory) meet(key types.NamespacedName) bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.met[key] {
-		return false
-	}
-	m.met[key] = true
-	return true
-}
-
-// unmeet takes it back that a Stack was looked at.
-func (m *memory) unmeet(key types.NamespacedName) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.met, key)
-}
-
-// note keeps the resourceVersion that a write of ours got.
-func (m *memory) note(key types.NamespacedName, version string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.wrote[key] = version
-}
-
-// behind reports whether a resourceVersion is from before our last write: what is
-// decided on such an object would take our own write for undone.
-func (m *memory) behind(key types.NamespacedName, version string) bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	order, err := resourceversion.CompareResourceVersion(version, m.wrote[key])
-	return err == nil && order < 0
-}
-
-// news reports whether this is not what was told last of a Stack under a reason.
-func (m *memory) news(key types.NamespacedName, reason, what string) bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if last, ok := m.told[key][reason]; ok && last == what {
-		return false
-	}
-	if m.told[key] == nil {
-		m.told[key] = map[string]string{}
-	}
-	m.told[key][reason] = what
-	return true
+	_, met := m.met.Get(key)
+	m.met.Put(key, struct{}{})
+	return !met
 }

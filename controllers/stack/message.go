@@ -5,13 +5,11 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
-
-// maxMessage bounds the message of a condition and of an event (operator.md 1.10).
-const maxMessage = 1024
 
 // maxSourceLine bounds the part of a config's line that a message shows, in code points.
 const maxSourceLine = 160
@@ -22,7 +20,7 @@ const maxSourceLine = 160
 func describe(err error) string {
 	var e *model.Error
 	if !errors.As(err, &e) {
-		return bounded(said(err))
+		return clip.Message(said(err))
 	}
 	text, excerpt := said(err), ""
 	if e.Line > 0 && e.Source != "" {
@@ -34,10 +32,10 @@ func describe(err error) string {
 		}
 	}
 	others := alsoFailed(e.AlsoFailed)
-	if len(excerpt)+len(others) > maxMessage/2 { // the error itself goes before what comes with it
+	if len(excerpt)+len(others) > clip.MaxMessage/2 { // the error itself goes before what comes with it
 		others = more(len(e.AlsoFailed))
 	}
-	return cut(text, maxMessage-len(excerpt)-len(others)) + excerpt + others
+	return clip.To(text, clip.MaxMessage-len(excerpt)-len(others)) + excerpt + others
 }
 
 const (
@@ -52,7 +50,7 @@ func alsoFailed(list []*model.Error) string {
 	var text strings.Builder
 	shown := min(len(list), maxAlso)
 	for _, e := range list[:shown] {
-		text.WriteString("\n- " + cut(said(e), maxAlsoText))
+		text.WriteString("\n- " + clip.To(said(e), maxAlsoText))
 	}
 	return text.String() + more(len(list)-shown)
 }
@@ -69,21 +67,7 @@ func more(n int) string {
 func said(err error) string { return safetext.Line(err.Error()) }
 
 // nameOf is a name of others, by which no two look the same, of at most limit bytes.
-func nameOf(name string, limit int) string { return cut(safetext.Name(name), limit) }
-
-func bounded(text string) string { return cut(text, maxMessage) }
-
-// cut shortens a message to at most limit bytes, between two characters or escapes, and
-// says how many bytes are missing. Whatever it is given, every character is seen.
-func cut(text string, limit int) string {
-	text = safetext.Lines(text)
-	if len(text) <= limit {
-		return text
-	}
-	const room = 32 // for the suffix
-	end := safetext.Boundary(text, max(limit-room, 0))
-	return text[:end] + fmt.Sprintf("… (%d bytes more)", len(text)-end)
-}
+func nameOf(name string, limit int) string { return clip.To(safetext.Name(name), limit) }
 
 // short is the first 12 hex digits of a digest, for texts that people read.
 func short(digest string) string {

@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
@@ -77,12 +78,12 @@ func TestDescribeLaw(t *testing.T) {
 		for _, other := range others {
 			failed.AlsoFailed = append(failed.AlsoFailed, &model.Error{Message: other})
 		}
-		if whole := describe(failed); len(whole) > maxMessage || !utf8.ValidString(whole) {
+		if whole := describe(failed); len(whole) > clip.MaxMessage || !utf8.ValidString(whole) {
 			t.Fatalf("with others: %d bytes, valid %v", len(whole), utf8.ValidString(whole))
 		}
 		failed.AlsoFailed = nil
 		got := describe(failed)
-		if len(got) > maxMessage || !utf8.ValidString(got) {
+		if len(got) > clip.MaxMessage || !utf8.ValidString(got) {
 			t.Fatalf("%d bytes, valid %v", len(got), utf8.ValidString(got))
 		}
 		lines := strings.Split(got, "\n")

@@ -10,6 +10,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
@@ -27,39 +31,14 @@ type outcome struct {
 	kept     bool
 	reason   string
 	message  string
-	abnormal []string // the other conditions that are true
+	abnormal []condition.Condition // beside Ready; without a reason and message they repeat those above
 
-	failed    *failedTry // counts as a failed try
-	again     again
+	failed    *retry.Failure // counts as a failed try
+	again     retry.When
 	concluded conclusion // what an unchanged fingerprint may skip; 0 = nothing
-	event     *notice
+	event     *notice.Notice
 	gone      bool // there is no object any more to write to
 	lost      bool // the run behind it lost its lock: what is in status may be the next holder's
-}
-
-type failedTry struct {
-	class model.Class
-	node  string
-}
-
-// again says when an outcome is looked at again by itself.
-type again int
-
-const (
-	againNever    again = iota // only a change wakes it
-	againInterval              // after spec.interval
-	againNow                   // at once, but after the retry delay from the second failure on
-	againBackoff               // after the retry delay
-	againPoll                  // while another run works
-	againSoon                  // when the cache has caught up
-	againRoom                  // while it waits for memory
-)
-
-type notice struct {
-	kind   string // eventNormal or eventWarning
-	reason string
-	action string
-	note   string
 }
 
 // Labels of atlantide_reconcile_total.
@@ -98,8 +77,8 @@ func refused(err error, at stage) outcome {
 	switch {
 	case errors.Is(err, state.ErrPlanApplying), reason == v1alpha1.ReasonLeaseHeld:
 		return outcome{
-			label: labelLocked, reason: v1alpha1.ReasonLeaseHeld, message: describe(err), again: againPoll,
-			abnormal: []string{v1alpha1.ConditionReconciling, v1alpha1.ConditionLocked},
+			label: labelLocked, reason: v1alpha1.ReasonLeaseHeld, message: describe(err), again: retry.Poll,
+			abnormal: condition.True(v1alpha1.ConditionReconciling, v1alpha1.ConditionLocked),
 		}
 	case errors.Is(err, state.ErrStalePlan), kind == model.PlanDriftError:
 		return replanned(err)
@@ -107,23 +86,23 @@ func refused(err error, at stage) outcome {
 		return conflicting(err, reason)
 	case kind == model.InterruptedRunError:
 		return outcome{
-			label: labelRetry, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonProgressing, again: againNow,
-			message: bounded("handed over while the operator stops; the rest is planned again: " + said(err)), abnormal: []string{v1alpha1.ConditionReconciling},
+			label: labelRetry, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonProgressing, again: retry.Now,
+			message: clip.Message("handed over while the operator stops; the rest is planned again: " + said(err)), abnormal: condition.True(v1alpha1.ConditionReconciling),
 		}
 	}
 	o := outcome{
 		label: labelRetry, ready: metav1.ConditionFalse, reason: reason, message: describe(err),
-		abnormal: []string{v1alpha1.ConditionReconciling},
-		failed:   &failedTry{class: model.ClassOf(err), node: nodeOf(err)},
-		again:    againBackoff,
+		abnormal: condition.True(v1alpha1.ConditionReconciling),
+		failed:   &retry.Failure{Class: model.ClassOf(err), Node: nodeOf(err)},
+		again:    retry.Backoff,
 	}
-	if o.failed.class == model.ClassUser && reason != v1alpha1.ReasonStateUnavailable {
-		o.label, o.abnormal, o.again, o.concluded = labelStalled, []string{v1alpha1.ConditionStalled}, againNever, concludedStalled
+	if o.failed.Stalls() && reason != v1alpha1.ReasonStateUnavailable {
+		o.label, o.abnormal, o.again, o.concluded = labelStalled, condition.True(v1alpha1.ConditionStalled), retry.Never, concludedStalled
 	}
 	if reason == v1alpha1.ReasonPolicyViolation {
-		o.abnormal = append(o.abnormal, v1alpha1.ConditionPolicyViolated)
+		o.abnormal = append(o.abnormal, condition.True(v1alpha1.ConditionPolicyViolated)...)
 	}
-	o.event = &notice{eventWarning, reason, "Reconcile", o.message}
+	o.event = notice.Warning(reason, "Reconcile", o.message)
 	return o
 }
 
@@ -132,7 +111,7 @@ func (o outcome) because(reason string) outcome {
 	o.reason = reason
 	if o.event != nil {
 		event := *o.event
-		event.reason = reason
+		event.Reason = reason
 		o.event = &event
 	}
 	return o
@@ -143,7 +122,7 @@ func (o outcome) with(more string) outcome {
 	if more == "" {
 		return o
 	}
-	return o.saying(cut(o.message, maxMessage-len(more)) + more)
+	return o.saying(clip.To(o.message, clip.MaxMessage-len(more)) + more)
 }
 
 // saying is the outcome with another message.
@@ -151,7 +130,7 @@ func (o outcome) saying(message string) outcome {
 	o.message = message
 	if o.event != nil {
 		event := *o.event
-		event.note = message
+		event.Note = message
 		o.event = &event
 	}
 	return o
@@ -163,7 +142,11 @@ func (sc *scope) scrubbed(o outcome) outcome {
 	if sc.session == nil || !o.quotes() {
 		return o
 	}
-	return o.saying(bounded(sc.session.Scrub(o.message)))
+	o.abnormal = slices.Clone(o.abnormal)
+	for i := range o.abnormal {
+		o.abnormal[i].Message = sc.session.Scrub(o.abnormal[i].Message)
+	}
+	return o.saying(clip.Message(sc.session.Scrub(o.message)))
 }
 
 // quotes reports whether the message of an outcome may hold what a provider said.
@@ -181,16 +164,16 @@ func notWritten(err error, at stage) outcome {
 }
 
 // lookAgain is the outcome of a reconcile that was overtaken: it says nothing.
-func lookAgain() outcome { return outcome{label: labelReplan, kept: true, again: againSoon} }
+func lookAgain() outcome { return outcome{label: labelReplan, kept: true, again: retry.Soon} }
 
 // conflicting is the outcome of a name or a state that belongs to somebody else. Only a
 // change mends it, but one of the other's: it is looked at again by itself.
 func conflicting(err error, reason string) outcome {
 	o := outcome{
 		label: labelStalled, ready: metav1.ConditionFalse, reason: reason, message: describe(err),
-		abnormal: []string{v1alpha1.ConditionStalled}, failed: &failedTry{class: model.ClassUser}, again: againInterval,
+		abnormal: condition.True(v1alpha1.ConditionStalled), failed: &retry.Failure{Class: model.ClassUser}, again: retry.Interval,
 	}
-	o.event = &notice{eventWarning, o.reason, "Reconcile", o.message}
+	o.event = notice.Warning(o.reason, "Reconcile", o.message)
 	return o
 }
 
@@ -199,7 +182,7 @@ func conflicting(err error, reason string) outcome {
 func replanned(err error) outcome {
 	return outcome{
 		label: labelReplan, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonPlanDrifted, message: describe(err),
-		abnormal: []string{v1alpha1.ConditionReconciling}, failed: &failedTry{class: model.ClassTransient}, again: againNow,
+		abnormal: condition.True(v1alpha1.ConditionReconciling), failed: &retry.Failure{Class: model.ClassTransient}, again: retry.Now,
 	}
 }
 
@@ -263,7 +246,7 @@ func steady(resources int32, warnings []string) outcome {
 	o := outcome{
 		label: labelSteady, ready: metav1.ConditionTrue, reason: v1alpha1.ReasonApplied,
 		message: counted(int(resources), "resource") + " as declared",
-		again:   againInterval, concluded: concludedSteady,
+		again:   retry.Interval, concluded: concludedSteady,
 	}
 	switch n := len(warnings); {
 	case n == 1:
@@ -271,7 +254,7 @@ func steady(resources int32, warnings []string) outcome {
 	case n > 1:
 		o.message += fmt.Sprintf("; %d warnings, the first: %s", n, safetext.Line(warnings[0]))
 	}
-	o.message = bounded(o.message)
+	o.message = clip.Message(o.message)
 	return o
 }
 
@@ -279,7 +262,7 @@ func steady(resources int32, warnings []string) outcome {
 func applied(resources int32, warnings []string, text string) outcome {
 	o := steady(resources, warnings)
 	o.label = labelApplied
-	o.event = &notice{eventNormal, v1alpha1.ReasonApplied, "Apply", bounded(fmt.Sprintf("applied %s; %s", text, o.message))}
+	o.event = notice.Normal(v1alpha1.ReasonApplied, "Apply", clip.Message(fmt.Sprintf("applied %s; %s", text, o.message)))
 	return o
 }
 
@@ -289,7 +272,7 @@ func applied(resources int32, warnings []string, text string) outcome {
 func waiting(v verdict, plan *v1alpha1.StackPlan, given, superseded string) outcome {
 	o := outcome{
 		label: labelWaiting, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonApprovalRequired,
-		abnormal: []string{v1alpha1.ConditionApprovalRequired}, again: againInterval, concluded: concludedWaiting,
+		abnormal: condition.True(v1alpha1.ConditionApprovalRequired), again: retry.Interval, concluded: concludedWaiting,
 	}
 	var b strings.Builder
 	if superseded != "" {
@@ -304,15 +287,15 @@ func waiting(v verdict, plan *v1alpha1.StackPlan, given, superseded string) outc
 		fmt.Fprintf(&b, "; the approval that is there is for plan %s and waits for it", short(given))
 	default:
 	}
-	o.message = bounded(b.String())
-	o.event = &notice{eventNormal, o.reason, "Plan", o.message}
+	o.message = clip.Message(b.String())
+	o.event = notice.Normal(o.reason, "Plan", o.message)
 	switch {
 	case v == verdictEarly:
-		o.event = &notice{eventWarning, v1alpha1.EventApprovalDigestMismatch, "Approve", bounded(fmt.Sprintf(
-			"the approval is for plan %s and waits for it; pending is %s", given, plan.Digest))}
+		o.event = notice.Warning(v1alpha1.EventApprovalDigestMismatch, "Approve", clip.Message(fmt.Sprintf(
+			"the approval is for plan %s and waits for it; pending is %s", given, plan.Digest)))
 	case v == verdictMismatch && superseded == "":
-		o.event = &notice{eventWarning, v1alpha1.EventApprovalDigestMismatch, "Approve", bounded(fmt.Sprintf(
-			"the approval is not the full digest of a plan, \"sha256:\" and 64 hex digits, and approves nothing; pending is %s", plan.Digest))}
+		o.event = notice.Warning(v1alpha1.EventApprovalDigestMismatch, "Approve", clip.Message(fmt.Sprintf(
+			"the approval is not the full digest of a plan, \"sha256:\" and 64 hex digits, and approves nothing; pending is %s", plan.Digest)))
 	}
 	return o
 }

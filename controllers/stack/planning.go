@@ -14,6 +14,8 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planstore"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
@@ -321,8 +323,8 @@ func (r *Reconciler) show(ctx context.Context, sc *scope, view planview.View) {
 	switch {
 	case err == nil:
 	case errors.Is(err, planview.ErrForeign):
-		if note := bounded(said(err)); r.memory.news(sc.key(), v1alpha1.EventPlanViewNotOwned, note) {
-			r.emit(sc.stack, &notice{eventWarning, v1alpha1.EventPlanViewNotOwned, "Plan", note})
+		if note := clip.Message(said(err)); r.memory.told.IsNew(sc.key(), v1alpha1.EventPlanViewNotOwned, note) {
+			r.emit(sc.stack, notice.Warning(v1alpha1.EventPlanViewNotOwned, "Plan", note))
 		}
 	default:
 		sc.unshown = true

@@ -16,6 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -57,7 +59,7 @@ func (r *Reconciler) purge(ctx context.Context, sc *scope) {
 	}
 	request := sc.partition() + "/" + token
 	refuse := func(id, why string) {
-		r.emitPurge(sc.stack, id, &notice{eventWarning, v1alpha1.EventPurgeRefused, "Purge", bounded(why + "; " + r.orphansText(ctx, sc.stack.Namespace))})
+		r.emitPurge(sc.stack, id, notice.Warning(v1alpha1.EventPurgeRefused, "Purge", clip.Message(why+"; "+r.orphansText(ctx, sc.stack.Namespace))))
 	}
 	ids := strings.Split(asked, ",")
 	list := asked == listRequest || strings.HasPrefix(asked, listRequest+":")
@@ -65,7 +67,7 @@ func (r *Reconciler) purge(ctx context.Context, sc *scope) {
 		switch {
 		case r.memory.answered(sc.key(), request, 0):
 		case list:
-			r.emit(sc.stack, &notice{eventNormal, v1alpha1.EventOrphans, "Purge", bounded(r.orphansText(ctx, sc.stack.Namespace))})
+			r.emit(sc.stack, notice.Normal(v1alpha1.EventOrphans, "Purge", clip.Message(r.orphansText(ctx, sc.stack.Namespace))))
 		default:
 			refuse("", fmt.Sprintf("%d partitions are asked for at once, more than the %d allowed; nothing is purged", len(ids), maxPurged))
 		}
@@ -81,12 +83,12 @@ func (r *Reconciler) purge(ctx context.Context, sc *scope) {
 		text, err := r.purgeAsked(ctx, sc.stack.Namespace, id)
 		switch {
 		case err == nil:
-			r.emitPurge(sc.stack, id, &notice{eventNormal, v1alpha1.EventPurged, "Purge", bounded(text)})
+			r.emitPurge(sc.stack, id, notice.Normal(v1alpha1.EventPurged, "Purge", clip.Message(text)))
 		case model.ClassOf(err) == model.ClassUser:
 			refuse(id, err.Error())
 		default:
 			finished = false
-			ctrl.LoggerFrom(ctx).Info("a purge is tried again", "partition", cut(id, 64), "error", err.Error())
+			ctrl.LoggerFrom(ctx).Info("a purge is tried again", "partition", clip.To(id, 64), "error", err.Error())
 			continue
 		}
 		r.memory.answer(sc.key(), request, i)
@@ -96,21 +98,21 @@ func (r *Reconciler) purge(ctx context.Context, sc *scope) {
 		return
 	}
 	sc.found.purge = token
-	r.memory.forget(sc.key()) // what it waits for may have come
+	r.memory.seen.Forget(sc.key()) // what it waits for may have come
 }
 
 // emitPurge emits an event about one partition. Events that are alike but for their note
 // become a series that keeps the first note, so the Stack that is gone is related to it.
-func (r *Reconciler) emitPurge(stack *v1alpha1.Stack, id string, n *notice) {
-	gone := &v1alpha1.Stack{ObjectMeta: metav1.ObjectMeta{Namespace: stack.Namespace, UID: types.UID(cut(id, 64))}}
-	r.Events.Eventf(stack, gone, n.kind, n.reason, n.action, "%s", n.note)
+func (r *Reconciler) emitPurge(stack *v1alpha1.Stack, id string, n *notice.Notice) {
+	gone := &v1alpha1.Stack{ObjectMeta: metav1.ObjectMeta{Namespace: stack.Namespace, UID: types.UID(clip.To(id, 64))}}
+	n.Emit(r.Events, stack, gone)
 }
 
 // purgeAsked purges one partition of a namespace by request and says what went. A user
 // error says why it is not purged.
 func (r *Reconciler) purgeAsked(ctx context.Context, namespace, id string) (string, error) {
 	if parsed, err := uuid.Parse(id); err != nil || parsed.String() != id {
-		return "", model.Errorf(model.StateError, model.ClassUser, "'%s' is not the id of a partition, a UUID in full", cut(id, 64))
+		return "", model.Errorf(model.StateError, model.ClassUser, "'%s' is not the id of a partition, a UUID in full", clip.To(id, 64))
 	}
 	p, err := r.Store.Partition(ctx, id)
 	switch {
@@ -181,7 +183,7 @@ func (r *Reconciler) forgetPartition(ctx context.Context, p *state.Partition) (s
 	for _, provider := range slices.Sorted(maps.Keys(purged.Resources)) {
 		n := purged.Resources[provider]
 		if resources += n; provider != "local" && provider != "random" {
-			elsewhere = append(elsewhere, fmt.Sprintf("%d of provider %s", n, cut(provider, 64)))
+			elsewhere = append(elsewhere, fmt.Sprintf("%d of provider %s", n, clip.To(provider, 64)))
 		}
 	}
 	text := fmt.Sprintf("purged partition %s of Stack '%s': %s forgotten, %s", p.ID, p.Name, counted(resources, "resource"), filesText(files, bytes))
@@ -208,7 +210,7 @@ func (r *Reconciler) orphansText(ctx context.Context, namespace string) string {
 	var list []string
 	for i := range orphans[:min(len(orphans), most)] {
 		p := &orphans[i]
-		list = append(list, fmt.Sprintf("%s (Stack '%s', %s, %s)", p.ID, cut(p.Name, 40), counted(p.Resources, "resource"), p.EndedAt.UTC().Format(time.DateOnly)))
+		list = append(list, fmt.Sprintf("%s (Stack '%s', %s, %s)", p.ID, clip.To(p.Name, 40), counted(p.Resources, "resource"), p.EndedAt.UTC().Format(time.DateOnly)))
 	}
 	text := "orphaned in this namespace: " + strings.Join(list, ", ")
 	if len(orphans) > most {

@@ -99,15 +99,6 @@ func leftOf(s *v1alpha1.Stack) fairqueue.Class {
 	return fairqueue.Retry
 }
 
-// priority is the one that an outcome is looked at again with. What goes on at once goes on
-// as what it was; nobody waits for what is tried again or looked at from time to time.
-func (w again) priority(failures int32) *int {
-	if w == againSoon || w == againRoom || w == againNow && failures <= 1 {
-		return nil
-	}
-	return new(fairqueue.Retry.Priority())
-}
-
 // queueMetrics tell how long Stacks wait for a worker, by class alone: namespaces are many.
 type queueMetrics struct {
 	queue          atomic.Pointer[fairqueue.Queue[reconcile.Request]] // nil before the operator works

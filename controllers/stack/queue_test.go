@@ -142,32 +142,3 @@ func queued(t *testing.T, happen func(handler.Funcs, workqueue.TypedRateLimiting
 	}
 	return none
 }
-
-// What goes on at once keeps its class; what is tried again by itself waits behind all that
-// somebody waits for.
-func TestPriority(t *testing.T) {
-	for _, c := range []struct {
-		reason   string
-		when     again
-		failures int32
-		keeps    bool
-	}{
-		{"the cache was behind", againSoon, 0, true},
-		{"a run left something", againNow, 0, true},
-		{"the plan moved once", againNow, 1, true},
-		{"it never comes to rest", againNow, 2, false},
-		{"it failed", againBackoff, 1, false},
-		{"another run works", againPoll, 0, false},
-		{"the interval", againInterval, 0, false},
-	} {
-		t.Run(c.reason, func(t *testing.T) {
-			got := c.when.priority(c.failures)
-			switch {
-			case c.keeps && got != nil:
-				t.Errorf("priority %d", *got)
-			case !c.keeps && (got == nil || *got != fairqueue.Retry.Priority()):
-				t.Errorf("priority %v", got)
-			}
-		})
-	}
-}

@@ -21,8 +21,11 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/fairqueue"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/secrets"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/statuswriter"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
@@ -77,6 +80,7 @@ type Reconciler struct {
 	// Jitter spreads a delay, so that Stacks do not move in step.
 	Jitter func(time.Duration) time.Duration
 
+	status       *statuswriter.Writer[*v1alpha1.Stack, v1alpha1.StackStatus]
 	memory       *memory
 	runs         *runs
 	compilations *compilations
@@ -130,7 +134,12 @@ func New(r Reconciler) *Reconciler {
 	if r.Folders == nil {
 		r.Folders = noFolders{}
 	}
-	r.memory, r.runs, r.compilations = newMemory(), &runs{}, newCompilations(keptCompilations)
+	r.status = &statuswriter.Writer[*v1alpha1.Stack, v1alpha1.StackStatus]{
+		Client: r.Client, Live: r.Live,
+		New:    func() *v1alpha1.Stack { return &v1alpha1.Stack{} },
+		Status: func(s *v1alpha1.Stack) *v1alpha1.StackStatus { return &s.Status },
+	}
+	r.memory, r.runs, r.compilations = &memory{}, &runs{}, newCompilations(keptCompilations)
 	r.evaluations = fairqueue.NewGate(max(2, runtime.GOMAXPROCS(0)))
 	r.needs = newNeeds(r.MemoryTotal, r.compilations, r.Now)
 	if r.Metrics != nil {
@@ -179,12 +188,7 @@ func (sc *scope) secrets() engine.Secrets {
 
 // Reconcile handles one Stack.
 func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (ctrl.Result, error) {
-	stack := &v1alpha1.Stack{}
-	err := r.Client.Get(ctx, request.NamespacedName, stack)
-	if err == nil && r.memory.behind(request.NamespacedName, stack.ResourceVersion) {
-		stack = &v1alpha1.Stack{}
-		err = r.Live.Get(ctx, request.NamespacedName, stack)
-	}
+	stack, err := r.status.Read(ctx, request.NamespacedName)
 	if err != nil {
 		if apierrors.IsNotFound(err) {
 			r.forget(request.NamespacedName)
@@ -289,7 +293,7 @@ func (r *Reconciler) echoUsed(ctx context.Context, sc *scope) error {
 	}
 	next := *sc.stack.Status.DeepCopy()
 	next.LastHandledApproval = sc.approval
-	_, err := r.write(ctx, sc.stack, next)
+	_, err := r.status.Write(ctx, sc.stack, next)
 	return err
 }
 
@@ -305,14 +309,14 @@ func (r *Reconciler) addFinalizer(ctx context.Context, sc *scope) error {
 // one event tells once per process.
 func (r *Reconciler) suspended(ctx context.Context, sc *scope) outcome {
 	o := outcome{label: labelSuspended, kept: true, concluded: concludedSuspended}
-	if r.memory.news(sc.key(), v1alpha1.EventSuspended, fmt.Sprintf("%s/%d", sc.stack.UID, sc.stack.Generation)) {
-		o.event = &notice{eventNormal, v1alpha1.EventSuspended, "Suspend", "no new work is started until spec.suspend is taken away"}
+	if r.memory.told.IsNew(sc.key(), v1alpha1.EventSuspended, fmt.Sprintf("%s/%d", sc.stack.UID, sc.stack.Generation)) {
+		o.event = notice.Normal(v1alpha1.EventSuspended, "Suspend", "no new work is started until spec.suspend is taken away")
 	}
 	if sc.stack.Status.Lock == nil {
 		return o
 	}
 	if err := r.takeOver(ctx, sc); err != nil { // it lives, or nobody knows yet
-		o.again, o.concluded = againPoll, 0
+		o.again, o.concluded = retry.Poll, 0
 		return o
 	}
 	sc.found.unlocked = true
@@ -329,7 +333,7 @@ func (sc *scope) fingerprintOf(c conclusion) fingerprint {
 // unchanged is the fast path: if all that an outcome depends on is as it was, the
 // outcome is. It costs one indexed query, and a request is answered by its echo.
 func (r *Reconciler) unchanged(ctx context.Context, sc *scope) (outcome, bool) {
-	seen, ok := r.memory.recall(sc.key())
+	seen, ok := r.memory.seen.Get(sc.key())
 	switch {
 	case !ok, seen.uid != sc.stack.UID, seen.concluded == concludedSuspended,
 		seen.generation != sc.stack.Generation, seen.generation != sc.stack.Status.ObservedGeneration,
@@ -358,7 +362,7 @@ func (r *Reconciler) unchanged(ctx context.Context, sc *scope) (outcome, bool) {
 	sc.fingerprint = seen
 	o := outcome{label: labelUnchanged, kept: true, concluded: seen.concluded}
 	if !seen.concluded.stalled() {
-		o.again = againInterval
+		o.again = retry.Interval
 	}
 	return o, true
 }

@@ -13,6 +13,8 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
@@ -50,9 +52,9 @@ func (r *Reconciler) survey(ctx context.Context, sc *scope, handle lease.Handle,
 		})
 		text += leftBehind(snapshot, drift, err)
 	}
-	sc.survey = bounded(text)
+	sc.survey = clip.Message(text)
 	ctrl.LoggerFrom(ctx).Info("took over a lock that was not given back", "from", from, "epoch", handle.Fence().Epoch, "found", sc.survey)
-	r.emit(sc.stack, &notice{eventWarning, v1alpha1.EventTakenOver, "Apply", sc.survey})
+	r.emit(sc.stack, notice.Warning(v1alpha1.EventTakenOver, "Apply", sc.survey))
 }
 
 // leftBehind says what was in flight when a run ended without a word, and what in the
@@ -122,8 +124,8 @@ func (r *Reconciler) tellLate(ctx context.Context, n *run, result *engine.Result
 	event := &eventsv1.Event{
 		ObjectMeta:          metav1.ObjectMeta{GenerateName: eventPrefix(stack.Name), Namespace: stack.Namespace},
 		EventTime:           now,
-		ReportingController: reporter, ReportingInstance: cut(n.lock.handle.Fence().Holder, 128),
-		Action: "Apply", Reason: v1alpha1.EventLateWrite, Type: eventWarning,
+		ReportingController: reporter, ReportingInstance: clip.To(n.lock.handle.Fence().Holder, 128),
+		Action: "Apply", Reason: v1alpha1.EventLateWrite, Type: corev1.EventTypeWarning,
 		Regarding: corev1.ObjectReference{
 			APIVersion: v1alpha1.GroupVersion.String(), Kind: "Stack", Namespace: stack.Namespace, Name: stack.Name, UID: stack.UID,
 		},
@@ -147,7 +149,7 @@ func eventPrefix(stack string) string {
 // them.
 func lateNote(late []string) string {
 	const before, behind = "a run lost its lock while it worked, and may have written over what the next one made: ", "; compare them with what they should be"
-	return before + fittingNames(late, maxMessage-len(before)-len(behind)) + behind
+	return before + fittingNames(late, clip.MaxMessage-len(before)-len(behind)) + behind
 }
 
 // fittingNames names as many of a set as fit into so many bytes, one at least, and counts

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
 )
 
 // file is a config with one file.
@@ -64,7 +65,7 @@ func TestBadConfigs(t *testing.T) {
 					t.Errorf("message %q, want one with %q", message(s), want)
 				}
 			}
-			if n := len(message(s)); n > maxMessage {
+			if n := len(message(s)); n > clip.MaxMessage {
 				t.Errorf("the message has %d bytes", n)
 			}
 			if f := s.Status.Failure; f == nil || f.Class != "User" || f.NextRetryTime != nil {

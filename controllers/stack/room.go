@@ -14,7 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/membudget"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
@@ -267,11 +270,11 @@ func (m *room) retain(ctx context.Context, bytes int64) error {
 // waitsForRoom is the outcome of a reconcile that waits for memory: nothing is written of a
 // wait that is over in a moment.
 func waitsForRoom(e *noRoomError, at stage) outcome {
-	o := outcome{label: labelMemory, kept: true, again: againRoom}
+	o := outcome{label: labelMemory, kept: true, again: retry.Memory}
 	if !e.long {
 		return o
 	}
-	o.kept, o.reason, o.message, o.abnormal = false, v1alpha1.ReasonProgressing, bounded(e.Error()), []string{v1alpha1.ConditionReconciling}
+	o.kept, o.reason, o.message, o.abnormal = false, v1alpha1.ReasonProgressing, clip.Message(e.Error()), condition.True(v1alpha1.ConditionReconciling)
 	if at == stageDestroy {
 		o.ready, o.reason = metav1.ConditionFalse, v1alpha1.ReasonDestroying
 	} else if e.unseen {

@@ -7,7 +7,10 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
@@ -98,7 +101,7 @@ func (r *Reconciler) announce(ctx context.Context, n *run, fence model.Fence) {
 	r.runs.add(sc.key(), fence.Epoch, n)
 	o := outcome{
 		reason: v1alpha1.ReasonProgressing, message: "plan " + sc.found.plan.Text + " is being applied",
-		abnormal: []string{v1alpha1.ConditionReconciling}, again: againPoll,
+		abnormal: condition.True(v1alpha1.ConditionReconciling), again: retry.Poll,
 	}
 	if sc.stack.Status.ObservedGeneration != sc.stack.Generation {
 		o.ready = metav1.ConditionUnknown
@@ -107,7 +110,7 @@ func (r *Reconciler) announce(ctx context.Context, n *run, fence model.Fence) {
 		o.ready, o.reason, o.message = metav1.ConditionFalse, v1alpha1.ReasonDestroying, "plan "+sc.found.plan.Text+" is being applied before the Stack goes"
 	}
 	if sc.survey != "" {
-		o.message = bounded(o.message + "; " + sc.survey)
+		o.message = clip.Message(o.message + "; " + sc.survey)
 	}
 	lock := &v1alpha1.StackLock{
 		Lease: r.Leases.Name(sc.key(), sc.stack.UID), Epoch: fence.Epoch, Holder: safetext.Name(fence.Holder),
@@ -117,7 +120,7 @@ func (r *Reconciler) announce(ctx context.Context, n *run, fence model.Fence) {
 	found.request = "" // answered at the end
 	next := settle(sc.stack.Status, sc.stack, found, o, r.Now())
 	next.Lock = lock
-	if _, err := r.write(ctx, sc.stack, next); err != nil {
+	if _, err := r.status.Write(ctx, sc.stack, next); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot show the lock in status")
 	}
 }
@@ -154,7 +157,7 @@ func (r *Reconciler) recordResult(ctx context.Context, n *run, result *engine.Re
 	if n.started {
 		to, reason := state.PlanApplied, ""
 		if runErr != nil {
-			to, reason = state.PlanApplyFailed, cut(said(runErr), 256)
+			to, reason = state.PlanApplyFailed, clip.To(said(runErr), 256)
 		}
 		if n.handedOver(runErr) {
 			reason = handedOver

@@ -55,10 +55,10 @@ func (l *land) allow(account string, names ...string) {
 
 // age lets the time pass after which a Stack's secrets are looked at again.
 func (o *operator) age(s *v1alpha1.Stack) {
-	f, ok := o.reconciler.memory.recall(keyOf(s))
+	f, ok := o.reconciler.memory.seen.Get(keyOf(s))
 	o.Expect(ok && !f.due.IsZero()).To(gomega.BeTrue(), "the Stack reads secrets and is remembered")
 	f.due = time.Now().Add(-time.Second)
-	o.reconciler.memory.keep(keyOf(s), f)
+	o.reconciler.memory.seen.Put(keyOf(s), f)
 }
 
 // A secret is awaited, read as the Stack's account, and not read again while nothing

@@ -1,14 +1,14 @@
 package stack
 
 import (
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
-	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 )
 
 // findings are what a reconcile learned for status, beside its outcome; nil and ""
@@ -63,11 +63,7 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 	next.Lock = nil
 	next.ObservedGeneration = max(next.ObservedGeneration, stack.Generation) // never moves back (AP-35)
 	conditions(&next, stack.Generation, o, now)
-	countFailure(&next, o, now)
-	if after := delay(&stack.Spec, o.again, failures(&next)); o.failed != nil && after > 0 && o.again != againInterval {
-		retry := metav1.NewTime(now.Add(after)).Rfc3339Copy()
-		next.Failure.NextRetryTime = &retry
-	}
+	next.Failure = scheduleOf(&stack.Spec).Count(next.Failure, o.failed, o.again, now)
 	return next
 }
 
@@ -79,32 +75,11 @@ func replace[T any](old **T, found *T) {
 
 // conditions writes Ready and exactly those abnormal conditions that are true.
 func conditions(next *v1alpha1.StackStatus, generation int64, o outcome, now time.Time) {
-	set := func(kind string, status metav1.ConditionStatus) {
-		meta.SetStatusCondition(&next.Conditions, metav1.Condition{
-			Type: kind, Status: status, Reason: o.reason, Message: bounded(o.message),
-			ObservedGeneration: generation, LastTransitionTime: metav1.NewTime(now).Rfc3339Copy(),
-		})
-	}
-	ready := o.ready
-	if ready == "" && meta.FindStatusCondition(next.Conditions, v1alpha1.ConditionReady) == nil {
-		ready = metav1.ConditionUnknown
-	}
+	report := condition.Report{Ready: o.ready, Reason: o.reason, Message: o.message, Others: o.abnormal}
 	if o.reason == v1alpha1.ReasonStateUnavailable {
-		ready = readyWithoutStore(next.Conditions)
+		report.Ready = readyWithoutStore(next.Conditions)
 	}
-	if ready != "" {
-		set(v1alpha1.ConditionReady, ready)
-	}
-	for _, kind := range []string{
-		v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled, v1alpha1.ConditionApprovalRequired,
-		v1alpha1.ConditionPolicyViolated, v1alpha1.ConditionLocked,
-	} {
-		if slices.Contains(o.abnormal, kind) {
-			set(kind, metav1.ConditionTrue)
-		} else {
-			meta.RemoveStatusCondition(&next.Conditions, kind)
-		}
-	}
+	report.Apply(&next.Conditions, v1alpha1.AbnormalConditions(), generation, now)
 }
 
 // readyWithoutStore is Ready while the state store does not answer: what was True is not known
@@ -118,27 +93,6 @@ func readyWithoutStore(was []metav1.Condition) metav1.ConditionStatus {
 	return metav1.ConditionUnknown
 }
 
-// countFailure counts tries that failed in a row. What neither failed nor succeeded, a
-// lock that somebody else holds, leaves the count; a user's error is one failure however
-// often it is looked at.
-func countFailure(next *v1alpha1.StackStatus, o outcome, now time.Time) {
-	if o.failed == nil {
-		if o.again != againPoll && o.again != againRoom {
-			next.Failure = nil
-		}
-		return
-	}
-	failed := v1alpha1.StackFailure{Count: 1, Class: o.failed.class.String(), Node: o.failed.node, LastTime: metav1.NewTime(now).Rfc3339Copy()}
-	switch was := next.Failure; {
-	case was == nil:
-	case o.failed.class != model.ClassUser:
-		failed.Count += was.Count
-	case was.Class == failed.Class && was.Node == failed.Node:
-		failed.LastTime = was.LastTime
-	}
-	next.Failure = &failed
-}
-
 func failures(status *v1alpha1.StackStatus) int32 {
 	if status.Failure == nil {
 		return 0
@@ -146,50 +100,6 @@ func failures(status *v1alpha1.StackStatus) int32 {
 	return status.Failure.Count
 }
 
-// Delays that a Stack does not set.
-const (
-	defaultInterval = 10 * time.Minute
-	firstRetry      = 10 * time.Second
-	lastRetry       = 15 * time.Minute
-	pollDelay       = 10 * time.Second
-	roomDelay       = 500 * time.Millisecond
-	soonDelay       = 200 * time.Millisecond // a cache has caught up until then
-	nowDelay        = time.Millisecond       // as soon as a delayed queue can
-)
-
-// delay is the time until a Stack is looked at again by itself, 0 = not at all.
-func delay(spec *v1alpha1.StackSpec, when again, failures int32) time.Duration {
-	switch when {
-	case againInterval:
-		if spec.Interval != nil {
-			return min(max(spec.Interval.Duration, time.Minute), 24*time.Hour)
-		}
-		return defaultInterval
-	case againPoll:
-		return pollDelay
-	case againSoon:
-		return soonDelay
-	case againRoom:
-		return roomDelay
-	case againNow:
-		if failures <= 1 {
-			return nowDelay
-		}
-		return retryDelay(spec, failures-1)
-	case againBackoff:
-		return retryDelay(spec, failures)
-	default:
-		return 0
-	}
-}
-
-func retryDelay(spec *v1alpha1.StackSpec, failures int32) time.Duration {
-	if spec.RetryInterval != nil {
-		return max(spec.RetryInterval.Duration, 5*time.Second)
-	}
-	d := firstRetry
-	for range min(max(failures, 1), 16) - 1 {
-		d = min(2*d, lastRetry)
-	}
-	return d
+func scheduleOf(spec *v1alpha1.StackSpec) retry.Schedule {
+	return retry.Schedule{Interval: spec.Interval, RetryInterval: spec.RetryInterval}
 }

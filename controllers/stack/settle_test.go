@@ -14,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -47,43 +48,43 @@ func TestRefused(t *testing.T) {
 		at    stage
 		ready string
 		other []string
-		again again
+		again retry.When
 	}{
-		{kind(model.LanguageError, model.ClassUser), stagePlan, "CompileFailed", []string{stalled + "CompileFailed"}, againNever},
-		{kind(model.CycleError, model.ClassUser), stagePlan, "CompileFailed", []string{stalled + "CompileFailed"}, againNever},
-		{kind(model.IRError, model.ClassUser), stagePlan, "CompileFailed", []string{stalled + "CompileFailed"}, againNever},
-		{kind(model.AtlantideError, model.ClassUser), stagePlan, "CompileFailed", []string{stalled + "CompileFailed"}, againNever},
-		{kind(model.FuelExhaustedError, model.ClassUser), stagePlan, "FuelExhausted", []string{stalled + "FuelExhausted"}, againNever},
-		{invalid, stagePlan, "InputInvalid", []string{stalled + "InputInvalid"}, againNever},
-		{kind(model.ProviderError, model.ClassUser), stagePlan, "InputInvalid", []string{stalled + "InputInvalid"}, againNever},
-		{kind(model.PreventDestroyError, model.ClassUser), stagePlan, "PreventDestroy", []string{stalled + "PreventDestroy"}, againNever},
-		{kind(model.SecretsError, model.ClassTransient), stagePlan, "SecretsUnavailable", []string{reconciling + "SecretsUnavailable"}, againBackoff},
-		{kind(model.SecretsError, model.ClassTransient), stageRun, "SecretsUnavailable", []string{reconciling + "SecretsUnavailable"}, againBackoff},
-		{kind(model.SecretsError, model.ClassTransient), stageDestroy, "SecretsUnavailable", []string{reconciling + "SecretsUnavailable"}, againBackoff},
-		{kind(model.SecretsError, model.ClassUser), stagePlan, "SecretsUnavailable", []string{stalled + "SecretsUnavailable"}, againNever},
-		{kind(model.PolicyViolationError, model.ClassUser), stageRun, "PolicyViolation", []string{stalled + "PolicyViolation", "PolicyViolated=True/PolicyViolation"}, againNever},
-		{kind(model.PreventDestroyError, model.ClassUser), stageDestroy, "PreventDestroy", []string{stalled + "PreventDestroy"}, againNever},
-		{because(model.ClassUser, state.ErrNameTaken), stagePlan, "StateKeyConflict", []string{stalled + "StateKeyConflict"}, againInterval},
-		{because(model.ClassUser, errElsewhere), stagePlan, "StateElsewhere", []string{stalled + "StateElsewhere"}, againInterval},
-		{because(model.ClassUser, state.ErrForeignInstallation), stagePlan, "StateKeyConflict", []string{stalled + "StateKeyConflict"}, againInterval},
-		{kind(model.StateError, model.ClassUser), stagePlan, "InputInvalid", []string{stalled + "InputInvalid"}, againNever},
-		{kind(model.StateError, model.ClassUser), stageRun, "InputInvalid", []string{stalled + "InputInvalid"}, againNever},
-		{kind(model.AtlantideError, model.ClassTransient), stageRun, "ApplyHalted", []string{reconciling + "ApplyHalted"}, againBackoff},
-		{because(model.ClassTransient, state.ErrUnavailable), stagePlan, "StateUnavailable", []string{reconciling + "StateUnavailable"}, againBackoff},
-		{because(model.ClassTransient, state.ErrUnavailable), stageDestroy, "StateUnavailable", []string{reconciling + "StateUnavailable"}, againBackoff},
-		{because(model.ClassUser, state.ErrNewerSchema), stagePlan, "StateUnavailable", []string{reconciling + "StateUnavailable"}, againBackoff},
-		{because(model.ClassTransient, state.ErrPlanApplying), stagePlan, "", []string{reconciling + "LeaseHeld", "Locked=True/LeaseHeld"}, againPoll},
-		{kind(model.LockError, model.ClassTransient), stageRun, "", []string{reconciling + "LeaseHeld", "Locked=True/LeaseHeld"}, againPoll},
-		{kind(model.LeaseLostError, model.ClassTransient), stageRun, "LeaseLost", []string{reconciling + "LeaseLost"}, againBackoff},
-		{kind(model.FencedWriteError, model.ClassTransient), stageRun, "LeaseLost", []string{reconciling + "LeaseLost"}, againBackoff},
-		{kind(model.PlanDriftError, model.ClassTransient), stageRun, "PlanDrifted", []string{reconciling + "PlanDrifted"}, againNow},
-		{because(model.ClassTransient, state.ErrStalePlan), stagePlan, "PlanDrifted", []string{reconciling + "PlanDrifted"}, againNow},
-		{kind(model.InterruptedRunError, model.ClassTransient), stageRun, "Progressing", []string{reconciling + "Progressing"}, againNow},
-		{kind(model.ProviderError, model.ClassTransient), stageRun, "ApplyHalted", []string{reconciling + "ApplyHalted"}, againBackoff},
-		{kind(model.ProviderError, model.ClassUnknown), stageRun, "ApplyHalted", []string{reconciling + "ApplyHalted"}, againBackoff},
-		{kind(model.ProviderError, model.ClassUser), stageRun, "ApplyHalted", []string{stalled + "ApplyHalted"}, againNever},
-		{kind(model.ProviderError, model.ClassTransient), stageDestroy, "Destroying", []string{reconciling + "Destroying"}, againBackoff},
-		{errors.New("the API server is away"), stagePlan, "Progressing", []string{reconciling + "Progressing"}, againBackoff},
+		{kind(model.LanguageError, model.ClassUser), stagePlan, "CompileFailed", []string{stalled + "CompileFailed"}, retry.Never},
+		{kind(model.CycleError, model.ClassUser), stagePlan, "CompileFailed", []string{stalled + "CompileFailed"}, retry.Never},
+		{kind(model.IRError, model.ClassUser), stagePlan, "CompileFailed", []string{stalled + "CompileFailed"}, retry.Never},
+		{kind(model.AtlantideError, model.ClassUser), stagePlan, "CompileFailed", []string{stalled + "CompileFailed"}, retry.Never},
+		{kind(model.FuelExhaustedError, model.ClassUser), stagePlan, "FuelExhausted", []string{stalled + "FuelExhausted"}, retry.Never},
+		{invalid, stagePlan, "InputInvalid", []string{stalled + "InputInvalid"}, retry.Never},
+		{kind(model.ProviderError, model.ClassUser), stagePlan, "InputInvalid", []string{stalled + "InputInvalid"}, retry.Never},
+		{kind(model.PreventDestroyError, model.ClassUser), stagePlan, "PreventDestroy", []string{stalled + "PreventDestroy"}, retry.Never},
+		{kind(model.SecretsError, model.ClassTransient), stagePlan, "SecretsUnavailable", []string{reconciling + "SecretsUnavailable"}, retry.Backoff},
+		{kind(model.SecretsError, model.ClassTransient), stageRun, "SecretsUnavailable", []string{reconciling + "SecretsUnavailable"}, retry.Backoff},
+		{kind(model.SecretsError, model.ClassTransient), stageDestroy, "SecretsUnavailable", []string{reconciling + "SecretsUnavailable"}, retry.Backoff},
+		{kind(model.SecretsError, model.ClassUser), stagePlan, "SecretsUnavailable", []string{stalled + "SecretsUnavailable"}, retry.Never},
+		{kind(model.PolicyViolationError, model.ClassUser), stageRun, "PolicyViolation", []string{stalled + "PolicyViolation", "PolicyViolated=True/PolicyViolation"}, retry.Never},
+		{kind(model.PreventDestroyError, model.ClassUser), stageDestroy, "PreventDestroy", []string{stalled + "PreventDestroy"}, retry.Never},
+		{because(model.ClassUser, state.ErrNameTaken), stagePlan, "StateKeyConflict", []string{stalled + "StateKeyConflict"}, retry.Interval},
+		{because(model.ClassUser, errElsewhere), stagePlan, "StateElsewhere", []string{stalled + "StateElsewhere"}, retry.Interval},
+		{because(model.ClassUser, state.ErrForeignInstallation), stagePlan, "StateKeyConflict", []string{stalled + "StateKeyConflict"}, retry.Interval},
+		{kind(model.StateError, model.ClassUser), stagePlan, "InputInvalid", []string{stalled + "InputInvalid"}, retry.Never},
+		{kind(model.StateError, model.ClassUser), stageRun, "InputInvalid", []string{stalled + "InputInvalid"}, retry.Never},
+		{kind(model.AtlantideError, model.ClassTransient), stageRun, "ApplyHalted", []string{reconciling + "ApplyHalted"}, retry.Backoff},
+		{because(model.ClassTransient, state.ErrUnavailable), stagePlan, "StateUnavailable", []string{reconciling + "StateUnavailable"}, retry.Backoff},
+		{because(model.ClassTransient, state.ErrUnavailable), stageDestroy, "StateUnavailable", []string{reconciling + "StateUnavailable"}, retry.Backoff},
+		{because(model.ClassUser, state.ErrNewerSchema), stagePlan, "StateUnavailable", []string{reconciling + "StateUnavailable"}, retry.Backoff},
+		{because(model.ClassTransient, state.ErrPlanApplying), stagePlan, "", []string{reconciling + "LeaseHeld", "Locked=True/LeaseHeld"}, retry.Poll},
+		{kind(model.LockError, model.ClassTransient), stageRun, "", []string{reconciling + "LeaseHeld", "Locked=True/LeaseHeld"}, retry.Poll},
+		{kind(model.LeaseLostError, model.ClassTransient), stageRun, "LeaseLost", []string{reconciling + "LeaseLost"}, retry.Backoff},
+		{kind(model.FencedWriteError, model.ClassTransient), stageRun, "LeaseLost", []string{reconciling + "LeaseLost"}, retry.Backoff},
+		{kind(model.PlanDriftError, model.ClassTransient), stageRun, "PlanDrifted", []string{reconciling + "PlanDrifted"}, retry.Now},
+		{because(model.ClassTransient, state.ErrStalePlan), stagePlan, "PlanDrifted", []string{reconciling + "PlanDrifted"}, retry.Now},
+		{kind(model.InterruptedRunError, model.ClassTransient), stageRun, "Progressing", []string{reconciling + "Progressing"}, retry.Now},
+		{kind(model.ProviderError, model.ClassTransient), stageRun, "ApplyHalted", []string{reconciling + "ApplyHalted"}, retry.Backoff},
+		{kind(model.ProviderError, model.ClassUnknown), stageRun, "ApplyHalted", []string{reconciling + "ApplyHalted"}, retry.Backoff},
+		{kind(model.ProviderError, model.ClassUser), stageRun, "ApplyHalted", []string{stalled + "ApplyHalted"}, retry.Never},
+		{kind(model.ProviderError, model.ClassTransient), stageDestroy, "Destroying", []string{reconciling + "Destroying"}, retry.Backoff},
+		{errors.New("the API server is away"), stagePlan, "Progressing", []string{reconciling + "Progressing"}, retry.Backoff},
 	}
 	for _, c := range cases {
 		t.Run(fmt.Sprintf("%v at %d", c.err, c.at), func(t *testing.T) {
@@ -103,10 +104,10 @@ func TestRefused(t *testing.T) {
 			if o.again != c.again {
 				t.Errorf("again %d, want %d", o.again, c.again)
 			}
-			if remembered := o.concluded != 0; remembered != (c.again == againNever) {
+			if remembered := o.concluded != 0; remembered != (c.again == retry.Never) {
 				t.Errorf("remembered: %v", remembered)
 			}
-			if retried := next.Failure != nil && next.Failure.NextRetryTime != nil; retried != (c.again == againBackoff || c.again == againNow && o.failed != nil) {
+			if retried := next.Failure != nil && next.Failure.NextRetryTime != nil; retried != (c.again == retry.Backoff || c.again == retry.Now && o.failed != nil) {
 				t.Errorf("failure %+v", next.Failure)
 			}
 		})
@@ -168,7 +169,7 @@ func TestSettleLaw(t *testing.T) {
 				t.Fatalf("observedGeneration %d, want %d", status.ObservedGeneration, highest)
 			}
 			again := settle(status, stack, findings{}, o, now.Add(time.Hour))
-			if o.failed != nil && o.failed.class != model.ClassUser {
+			if o.failed != nil && o.failed.Class != model.ClassUser {
 				again.Failure = status.Failure
 			}
 			if diff := cmp.Diff(status, again); diff != "" {
@@ -197,7 +198,7 @@ func TestNotWritten(t *testing.T) {
 		o := notWritten(c.err, stagePlan)
 		was := v1alpha1.StackStatus{ObservedGeneration: 1, Conditions: []metav1.Condition{{Type: "Ready", Status: "True", Reason: "Applied"}}}
 		next := settle(was, stackAt(2), findings{}, o, noon)
-		if quiet := cmp.Equal(was, next) && o.event == nil && o.again == againSoon; quiet != c.quiet {
+		if quiet := cmp.Equal(was, next) && o.event == nil && o.again == retry.Soon; quiet != c.quiet {
 			t.Errorf("%v: quiet %v, %v", c.err, quiet, brief(next))
 		}
 	}
@@ -212,47 +213,5 @@ func TestUnlocked(t *testing.T) {
 	}
 	if next := settle(was, stackAt(2), findings{unlocked: true}, suspended, noon); next.Lock != nil || next.ObservedGeneration != 1 {
 		t.Errorf("status %+v", next)
-	}
-}
-
-func TestDelay(t *testing.T) {
-	spec := func(interval, retry time.Duration) *v1alpha1.StackSpec {
-		s := &v1alpha1.StackSpec{}
-		if interval != 0 {
-			s.Interval = &metav1.Duration{Duration: interval}
-		}
-		if retry != 0 {
-			s.RetryInterval = &metav1.Duration{Duration: retry}
-		}
-		return s
-	}
-	cases := []struct {
-		reason   string
-		spec     *v1alpha1.StackSpec
-		when     again
-		failures int32
-		want     time.Duration
-	}{
-		{"never", spec(0, 0), againNever, 3, 0},
-		{"the usual interval", spec(0, 0), againInterval, 0, 10 * time.Minute},
-		{"one's own interval", spec(time.Hour, 0), againInterval, 0, time.Hour},
-		{"an interval from before the schema", spec(time.Second, 0), againInterval, 0, time.Minute},
-		{"first failure", spec(0, 0), againBackoff, 1, 10 * time.Second},
-		{"second failure", spec(0, 0), againBackoff, 2, 20 * time.Second},
-		{"seventh failure", spec(0, 0), againBackoff, 7, 640 * time.Second},
-		{"eighth failure", spec(0, 0), againBackoff, 8, 15 * time.Minute},
-		{"long after", spec(0, 0), againBackoff, 1 << 30, 15 * time.Minute},
-		{"one's own retry interval", spec(0, time.Minute), againBackoff, 9, time.Minute},
-		{"at once", spec(0, 0), againNow, 1, time.Millisecond},
-		{"at once, again and again", spec(0, 0), againNow, 2, 10 * time.Second},
-		{"while another run works", spec(0, 0), againPoll, 5, 10 * time.Second},
-		{"while the cache is behind", spec(0, time.Hour), againSoon, 5, 200 * time.Millisecond},
-	}
-	for _, c := range cases {
-		t.Run(c.reason, func(t *testing.T) {
-			if got := delay(c.spec, c.when, c.failures); got != c.want {
-				t.Errorf("got %s, want %s", got, c.want)
-			}
-		})
 	}
 }

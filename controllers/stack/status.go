@@ -3,20 +3,15 @@ package stack
 import (
 	"context"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
-)
-
-const (
-	eventNormal  = corev1.EventTypeNormal
-	eventWarning = corev1.EventTypeWarning
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 )
 
 // finish is the only place that writes status at the end of a reconcile, emits its
@@ -32,9 +27,9 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 	}
 	ctx, cancel := context.WithTimeout(detached(ctx), recordTimeout)
 	defer cancel()
-	if o.again == againRoom { // it was not looked at, but for what comes before the wait
+	if o.again == retry.Memory { // it was not looked at, but for what comes before the wait
 		sc.found = findings{purge: sc.found.purge}
-		r.memory.unmeet(sc.key())
+		r.memory.met.Forget(sc.key())
 	}
 	o = sc.scrubbed(o)
 	written, err := r.writeOutcome(ctx, sc, o)
@@ -49,27 +44,28 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 		ctrl.LoggerFrom(ctx).Info("reconciled", "outcome", o.label, "reason", readyReason(&sc.stack.Status), "generation", sc.fingerprint.generation)
 	}
 	if err != nil || o.concluded == 0 || sc.unshown || sc.unrecorded {
-		r.memory.forget(sc.key())
+		r.memory.seen.Forget(sc.key())
 	} else {
-		r.memory.keep(sc.key(), sc.fingerprintOf(o.concluded))
+		r.memory.seen.Put(sc.key(), sc.fingerprintOf(o.concluded))
 	}
 	r.keepCompiled(sc, o)
 	if err != nil {
-		return ctrl.Result{Priority: againBackoff.priority(0)}, err
+		return ctrl.Result{Priority: retry.Backoff.Priority(0)}, err
 	}
-	after := delay(&sc.stack.Spec, o.again, failures(&sc.stack.Status))
-	if retry := retryDelay(&sc.stack.Spec, 1); sc.unrecorded && (after == 0 || after > retry) || sc.unshown && after == 0 {
-		after = retry
+	after := scheduleOf(&sc.stack.Spec).Delay(o.again, failures(&sc.stack.Status))
+	if first := scheduleOf(&sc.stack.Spec).Delay(retry.Backoff, 1); sc.unrecorded && (after == 0 || after > first) || sc.unshown && after == 0 {
+		after = first
 	}
-	if after > soonDelay {
+	if after > retry.SoonDelay {
 		after = r.Jitter(after)
 	}
-	return ctrl.Result{RequeueAfter: after, Priority: o.again.priority(failures(&sc.stack.Status))}, nil
+	return ctrl.Result{RequeueAfter: after, Priority: o.again.Priority(failures(&sc.stack.Status))}, nil
 }
 
 // forget ends what is remembered of a Stack that is gone.
 func (r *Reconciler) forget(key types.NamespacedName) {
 	r.memory.drop(key)
+	r.status.Forget(key)
 	r.compilations.drop(key)
 	r.needs.drop(key)
 }
@@ -94,39 +90,13 @@ func (r *Reconciler) writeOutcome(ctx context.Context, sc *scope, o outcome) (wr
 	if o.kept && (sc.found == findings{} || sc.found == findings{request: sc.stack.Status.LastHandledReconcileAt}) {
 		return false, nil // the usual case: there is nothing to compare
 	}
-	for range 3 {
-		next := settle(sc.stack.Status, sc.stack, sc.found, o, r.Now())
-		written, err = r.write(ctx, sc.stack, next)
-		if !apierrors.IsConflict(err) || o.lost {
-			return written, err
-		}
-		live := &v1alpha1.Stack{}
-		if err := r.Live.Get(ctx, sc.key(), live); err != nil {
-			return false, err
-		}
-		if live.UID != sc.stack.UID || live.Status.ObservedGeneration > sc.fingerprint.generation {
-			return false, err
-		}
-		// The spec that was worked on stays; what is compared with is new.
-		sc.stack.ResourceVersion, sc.stack.Status, sc.was = live.ResourceVersion, live.Status, live.Status
+	next := func(was v1alpha1.StackStatus) v1alpha1.StackStatus {
+		return settle(was, sc.stack, sc.found, o, r.Now())
 	}
-	return false, err
-}
-
-// write patches status if next differs from it, and only if the object is as it was
-// read (AP-35).
-func (r *Reconciler) write(ctx context.Context, stack *v1alpha1.Stack, next v1alpha1.StackStatus) (bool, error) {
-	if equality.Semantic.DeepEqual(stack.Status, next) {
-		return false, nil
-	}
-	changed := stack.DeepCopy()
-	changed.Status = next
-	if err := r.Client.Status().Patch(ctx, changed, client.MergeFromWithOptions(stack, client.MergeFromWithOptimisticLock{})); err != nil {
-		return false, err
-	}
-	stack.ResourceVersion, stack.Status = changed.ResourceVersion, changed.Status
-	r.memory.note(client.ObjectKeyFromObject(stack), stack.ResourceVersion)
-	return true, nil
+	return r.status.Update(ctx, sc.stack, next, func(live *v1alpha1.Stack) bool {
+		sc.was = live.Status
+		return !o.lost && live.Status.ObservedGeneration <= sc.stack.Generation
+	})
 }
 
 // tells reports whether a change of status is worth an event: a retry that failed as
@@ -144,8 +114,8 @@ func tells(was, is *v1alpha1.StackStatus) bool {
 	return false
 }
 
-func (r *Reconciler) emit(stack *v1alpha1.Stack, n *notice) {
-	r.Events.Eventf(stack, nil, n.kind, n.reason, n.action, "%s", bounded(n.note))
+func (r *Reconciler) emit(stack *v1alpha1.Stack, n *notice.Notice) {
+	n.Emit(r.Events, stack, nil)
 }
 
 func readyReason(status *v1alpha1.StackStatus) string {

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
@@ -64,7 +65,7 @@ func TestSurfacesLaw(t *testing.T) {
 			found := findings{request: requestToken(name), approval: &handledApproval{digest: approvalToken(text)}}
 			status := settle(v1alpha1.StackStatus{}, stackAt(1), found, o, noon)
 			for _, c := range status.Conditions {
-				if len(c.Message) > maxMessage || !seenLines(c.Message) {
+				if len(c.Message) > clip.MaxMessage || !seenLines(c.Message) {
 					t.Fatalf("%s: %d bytes: %q", what, len(c.Message), c.Message)
 				}
 			}
@@ -76,7 +77,7 @@ func TestSurfacesLaw(t *testing.T) {
 				continue
 			}
 			r.emit(stackAt(1), o.event)
-			if told := <-recorder.Events; len(told) > maxMessage+64 || !seenLines(told) {
+			if told := <-recorder.Events; len(told) > clip.MaxMessage+64 || !seenLines(told) {
 				t.Fatalf("%s: %q", what, told)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -96,7 +97,7 @@ func (r *Reconciler) goneStack(ctx context.Context, key types.NamespacedName) (c
 	}
 	if err != nil && ctx.Err() == nil {
 		ctrl.LoggerFrom(ctx).Info("what a Stack left that is gone is looked at again", "error", err.Error())
-		return ctrl.Result{RequeueAfter: r.Jitter(pollDelay)}, nil
+		return ctrl.Result{RequeueAfter: r.Jitter(retry.PollDelay)}, nil
 	}
 	return ctrl.Result{}, nil
 }

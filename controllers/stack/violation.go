@@ -6,7 +6,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
@@ -28,10 +32,10 @@ func violated(p *plan.Plan) outcome {
 	}
 	o := outcome{
 		label: labelStalled, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonPolicyViolation,
-		message:  bounded("a mandatory policy objects to the plan: " + model.Listed(objections, "; ")),
-		abnormal: []string{v1alpha1.ConditionStalled, v1alpha1.ConditionPolicyViolated},
-		failed:   &failedTry{class: model.ClassUser}, concluded: concludedStalled,
+		message:  clip.Message("a mandatory policy objects to the plan: " + model.Listed(objections, "; ")),
+		abnormal: condition.True(v1alpha1.ConditionStalled, v1alpha1.ConditionPolicyViolated),
+		failed:   &retry.Failure{Class: model.ClassUser}, concluded: concludedStalled,
 	}
-	o.event = &notice{eventWarning, o.reason, "Plan", o.message}
+	o.event = notice.Warning(o.reason, "Plan", o.message)
 	return o
 }
