@@ -11,7 +11,7 @@ import (
 // Fault is how a remote API refused or failed a request (providers.md 1.8). A provider returns
 // it as its error, or wraps it. What is not known stays zero; the engine fills in the region
 // and the account of the request.
-type Fault struct {
+type Fault struct { //nolint:errname // "fault" is what remote APIs call their errors
 	Kind       FaultKind
 	Message    string
 	Code       string // the API's own, as "ThrottlingException"
