@@ -59,14 +59,20 @@ func boundMemory(log logr.Logger, o *options) {
 }
 
 func newLogger(o *options, w io.Writer) logr.Logger {
-	options := []zap.Opts{zap.UseDevMode(false), zap.WriteTo(w), zap.JSONEncoder(), encodedBy(logtext.JSON)}
+	options := []zap.Opts{zap.UseDevMode(false), zap.WriteTo(w), zap.JSONEncoder(readableTimes), encodedBy(logtext.JSON)}
 	if o.logFormat == "console" {
-		options = append(options, zap.ConsoleEncoder(), encodedBy(logtext.Console))
+		options = append(options, zap.ConsoleEncoder(readableTimes), encodedBy(logtext.Console))
 	}
 	if o.verbose {
 		options = append(options, zap.Level(logLevelDebug))
 	}
 	return zap.New(options...)
+}
+
+// readableTimes replaces zap's default for times and durations, which is seconds as a float.
+func readableTimes(c *zapcore.EncoderConfig) {
+	c.EncodeTime = zapcore.TimeEncoderOfLayout("2006-01-02T15:04:05.000Z07:00")
+	c.EncodeDuration = zapcore.StringDurationEncoder
 }
 
 // encodedBy puts a form around the encoder that was chosen before it.
