@@ -35,7 +35,8 @@ func restConfig(o *options) (*rest.Config, error) {
 		return nil, fmt.Errorf("no cluster to work in: %w", err)
 	}
 	config.UserAgent = "atlantide-operator"
-	config.QPS, config.Burst = 50, 100
+	// For each kind of object. The number of workers bounds the load; this only stops a runaway.
+	config.QPS, config.Burst = 300, 600
 	return config, nil
 }
 

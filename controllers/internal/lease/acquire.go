@@ -123,29 +123,32 @@ func (l *locker) claim(ctx context.Context, written *v1.Lease, holder string, as
 		err = claim() // its answer may have been lost
 	}
 	if err != nil {
-		return nil, errors.Join(err, l.clear(ctx, fence))
+		return nil, errors.Join(err, l.clear(ctx, fence, written))
 	}
 	l.observe(l.partition, observation{})
 	h := newHandle(l, fence, written, asked, left)
 	if err := h.Check(); err != nil { // taking the lock took longer than it lasts
-		return nil, errors.Join(err, l.giveBack(ctx, fence))
+		return nil, errors.Join(err, l.giveBack(ctx, fence, written))
 	}
 	h.Start()
 	return h, nil
 }
 
 // clear frees the Lease if it is still that of the fence, keeping transitions and
-// epoch. It goes on when ctx was cancelled: nobody else does it.
-func (l *locker) clear(ctx context.Context, fence model.Fence) error {
+// epoch. It goes on when ctx was cancelled: nobody else does it. written is the Lease
+// as this holder last wrote it; it is read again only after a conflict.
+func (l *locker) clear(ctx context.Context, fence model.Fence, written *v1.Lease) error {
 	ctx = context.WithoutCancel(ctx)
 	var err error
+	held := written.DeepCopy()
 	for range attempts {
-		var held *v1.Lease
-		if held, err = l.get(ctx); err != nil || held == nil || !isOf(held, fence) {
-			break
-		}
 		held.Spec.HolderIdentity = new("")
 		if _, err = l.write(ctx, held, held); !apierrors.IsConflict(err) {
+			break
+		}
+		var unread error
+		if held, unread = l.get(ctx); unread != nil || held == nil || !isOf(held, fence) {
+			err = unread
 			break
 		}
 	}

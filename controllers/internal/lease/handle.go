@@ -20,7 +20,7 @@ type handle struct {
 	locker *locker
 	left   string // who held the Lease when it was taken over, "" if it was free
 
-	record *v1.Lease // as last written; of the renewal alone once it runs
+	record *v1.Lease // as last written; of the renewal alone while it runs
 
 	end sync.Once
 }
@@ -84,7 +84,7 @@ func (h *handle) renew(ctx context.Context, sent time.Time) error {
 func (h *handle) Release(ctx context.Context) (err error) {
 	h.end.Do(func() {
 		lost := h.End("it was released")
-		err = h.locker.giveBack(ctx, h.Fence())
+		err = h.locker.giveBack(ctx, h.Fence(), h.record)
 		h.locker.leave(h.locker.partition)
 		if lost {
 			err = nil // the loss was reported; this was a courtesy to the next holder
@@ -95,10 +95,10 @@ func (h *handle) Release(ctx context.Context) (err error) {
 
 // giveBack frees the lock in the store, then in the API server, each only if it is
 // still that of the fence.
-func (l *locker) giveBack(ctx context.Context, fence model.Fence) error {
+func (l *locker) giveBack(ctx context.Context, fence model.Fence, written *v1.Lease) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*l.options.RequestTimeout)
 	defer cancel()
-	return errors.Join(l.options.Epochs.ClearHolder(ctx, l.partition, fence), l.clear(ctx, fence))
+	return errors.Join(l.options.Epochs.ClearHolder(ctx, l.partition, fence), l.clear(ctx, fence, written))
 }
 
 // Abandon implements lease.Handle: the Lease lapses, and its holder is waited for like

@@ -102,7 +102,7 @@ func orDefault(d, otherwise time.Duration) time.Duration {
 // that is busy cannot starve renewals (operator.md 1.9).
 func NewClient(config *rest.Config) (coordination.LeasesGetter, error) {
 	c := rest.CopyConfig(config)
-	c.RateLimiter, c.QPS, c.Burst = nil, 50, 100
+	c.RateLimiter, c.QPS, c.Burst = nil, 300, 600 // a run takes three requests, and its renewals
 	client, err := kubernetes.NewForConfig(c)
 	if err != nil {
 		return nil, err
