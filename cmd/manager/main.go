@@ -103,6 +103,8 @@ func run(ctx context.Context, log logr.Logger, o *options) error {
 		return err
 	}
 	defer w.store.Close()
+	metrics.Registry.MustRegister(ready.storeGauge())
+	go ready.watchStore(ctx, w.store.Check)
 	go ready.watch(ctx, log, w.check)
 	log.Info("the operator starts", "installation", installation, "leaseNamespace", o.leaseNamespace)
 	err = w.manager.Start(ctx)

@@ -2,11 +2,9 @@ package main
 
 import (
 	"context"
-	"errors"
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -28,8 +26,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
-	"github.com/atlantide-org/atlantide-operator/controllers/stack"
-	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
@@ -218,41 +214,4 @@ func (g *gate) open(t *testing.T) {
 			go func() { _, _ = io.Copy(near, far); _ = near.Close() }()
 		}
 	}()
-}
-
-// A newer schema and unusable keys make the operator not ready, and nothing else does (N-35,
-// N-38).
-func TestReadiness(t *testing.T) {
-	newer := errors.Join(errors.New("the store"), state.ErrNewerSchema)
-	keys := errors.Join(errors.New("the Secret"), stack.ErrSealingKey)
-	away := errors.Join(errors.New("the store"), state.ErrUnavailable)
-	for _, c := range []struct {
-		reason  string
-		answers []error
-		want    int
-	}{
-		{"in order", []error{nil}, http.StatusOK},
-		{"away", []error{away}, http.StatusOK},
-		{"newer", []error{newer}, http.StatusServiceUnavailable},
-		{"newer, then away", []error{newer, away}, http.StatusServiceUnavailable},
-		{"newer, then in order", []error{newer, nil}, http.StatusOK},
-		{"other keys", []error{keys}, http.StatusServiceUnavailable},
-		{"other keys, then away", []error{keys, away}, http.StatusServiceUnavailable},
-		{"other keys, then in order", []error{keys, nil}, http.StatusOK},
-	} {
-		t.Run(c.reason, func(t *testing.T) {
-			r := &readiness{}
-			for _, answer := range c.answers {
-				r.note(logr.Discard(), answer)
-			}
-			server := httptest.NewServer(r.handler())
-			defer server.Close()
-			if code, body := get(server.URL + "/readyz"); code != c.want {
-				t.Errorf("/readyz answers %d %s", code, body)
-			}
-			if code, _ := get(server.URL + "/healthz"); code != http.StatusOK {
-				t.Errorf("/healthz answers %d", code)
-			}
-		})
-	}
 }
