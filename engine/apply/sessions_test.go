@@ -84,7 +84,7 @@ func TestFailedOpenChangesNothing(t *testing.T) {
 		says   string
 		class  model.Class
 	}{
-		{"a refusal does not repeat the credentials", func(r *apply.Run) { r.Access = granted }, "north refuses", model.ClassUser},
+		{"a refusal does not repeat the credentials", func(r *apply.Run) { r.Access = granted }, "north refuses", model.ClassUnknown},
 		{"credentials that cannot be had", func(r *apply.Run) {
 			r.Access = func(context.Context, string) (model.Settings, model.Credentials, error) {
 				return nil, model.Credentials{}, model.Errorf(model.SecretsError, model.ClassTransient, "no token yet")
@@ -196,7 +196,7 @@ func TestAlreadyExists(t *testing.T) {
 			b.onFailure = plan.OnFailureRollback
 			b.failCall(c.call, taken)
 			report, err := b.apply(c.to)
-			if e := failureOf(t, err, model.ProviderError, "import the object"); e.Class != model.ClassUser || len(report.RollbackFailed) > 0 {
+			if e := failureOf(t, err, model.ProviderError, "import the object"); e.Class != model.ClassUnknown || len(report.RollbackFailed) > 0 {
 				t.Errorf("class %s, not rolled back: %v", e.Class, report.RollbackFailed)
 			}
 			b.wantStatuses(c.rows)

@@ -41,15 +41,17 @@ const (
 	FaultConflict      FaultKind = "Conflict"
 )
 
-// Class says whether a retry can help.
+// Class says whether a retry can help. Only a request that is invalid in itself needs a
+// change of the config; a right, a quota or an object in the way can change at any time.
 func (k FaultKind) Class() Class {
 	switch k {
 	case FaultThrottled, FaultTransient, FaultPropagation, FaultBusy:
 		return ClassTransient
-	case FaultNotFound, FaultAlreadyExists, FaultAccessDenied, FaultValidation, FaultQuota, FaultConflict:
+	case FaultValidation:
 		return ClassUser
+	default:
+		return ClassUnknown
 	}
-	return ClassUnknown
 }
 
 // Error is the message, and what the API's support would ask for.

@@ -340,6 +340,9 @@ func TestWhatIsInTheWay(t *testing.T) {
 			t.Run(r.name+" "+c.path, func(t *testing.T) {
 				_, err := r.provider.Create(ctx, file(c.path, "evil"))
 				wantError(t, err, c.says)
+				if class := model.ClassOf(err); class != model.ClassTransient {
+					t.Errorf("class %v, but removing the obstacle is enough", class)
+				}
 				_, err = r.provider.Update(ctx, file(c.path, "evil"))
 				wantError(t, err, c.says)
 				_, _, err = r.provider.Read(ctx, file(c.path, ""))

@@ -138,7 +138,7 @@ func (p *place) mayHold(content any) (bool, error) {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return true, nil
-	case err != nil && model.ClassOf(err) == model.ClassUser: // a folder or a link lies there
+	case errors.Is(err, errInTheWay):
 		return false, nil
 	case err != nil:
 		return false, err
@@ -150,7 +150,7 @@ func (p *place) mayHold(content any) (bool, error) {
 // says so, the folders that became empty. A file that is not there is a success.
 func (p *place) remove(guard *model.Guard, ours bool) error {
 	dir, err := p.folder()
-	if errors.Is(err, fs.ErrNotExist) || !ours && model.ClassOf(err) == model.ClassUser {
+	if errors.Is(err, fs.ErrNotExist) || !ours && errors.Is(err, errInTheWay) {
 		return nil
 	}
 	if err != nil {
@@ -329,7 +329,14 @@ func (p *place) withinQuota(size int64) error {
 	return nil
 }
 
-func (p *place) inTheWay(what string) error { return refuse("path '%s' %s", shown(p.shown), what) }
+var errInTheWay = errors.New("something else is in the file's way")
+
+// inTheWay is transient: the obstacle can be removed without a change of the config.
+func (p *place) inTheWay(what string) error {
+	e := model.Errorf(model.ProviderError, model.ClassTransient, "path '%s' %s", shown(p.shown), what)
+	e.Cause = errInTheWay
+	return e
+}
 
 const (
 	temporaryPrefix = ".atlantide-"
