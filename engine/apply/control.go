@@ -116,7 +116,7 @@ func (ctl *control) lose(err error) error {
 func (ctl *control) leaseLost() error {
 	cause := ctl.Lease.Check()
 	e := model.Errorf(model.LeaseLostError, model.ClassTransient,
-		"the lock was lost in the middle of the run; nothing was rolled back, and what was not confirmed is recorded as being created; refresh and plan again")
+		"the lock was lost in the middle of the run; nothing was rolled back, and what was not confirmed is recorded as being created; "+model.AdviceRefresh)
 	e.Cause = cause
 	return e
 }

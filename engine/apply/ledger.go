@@ -40,7 +40,7 @@ func (l *ledger) tellLate(failure error) error {
 		return failure
 	}
 	slices.Sort(l.report.Late)
-	e := hinted(failure, model.Listed(l.report.Late, ", ")+" may have been written late, over what another run made; refresh and plan again")
+	e := hinted(failure, model.Listed(l.report.Late, ", ")+" may have been written late, over what another run made; "+model.AdviceRefresh)
 	e.Nodes = slices.Clone(l.report.Late)
 	return e
 }

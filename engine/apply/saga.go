@@ -69,7 +69,7 @@ func (s *saga) unfit(ctx context.Context, failure error) string {
 		return "there was no memory for what the resources gave: nothing failed, so that nothing was undone; plan again to do the rest"
 	}
 	if s.control.check() != nil || s.control.loss() != nil {
-		return "the lock was lost: nothing was undone, and what the run made stays; refresh and plan again"
+		return "the lock was lost: nothing was undone, and what the run made stays; " + model.AdviceRefresh
 	}
 	if errors.Is(failure, state.ErrUnavailable) {
 		return "the state store is unavailable: what an undo did could not be recorded; plan again once it is back"
@@ -141,7 +141,7 @@ func (s *saga) rolledBack(failure error, failures []*model.Error) error {
 		e.Message = "the run was interrupted and what it had done was rolled back; plan again to see what is left"
 	}
 	if len(failures) > 0 && e.Kind == model.InterruptedRunError && e.NodeID == "" {
-		e.Message = "the run was interrupted, and not all that it had done could be rolled back; refresh and plan again"
+		e.Message = "the run was interrupted, and not all that it had done could be rolled back; " + model.AdviceRefresh
 	}
 	e.AlsoFailed = slices.Concat(e.AlsoFailed, failures)
 	maps.DeleteFunc(s.remade, func(_ string, other bool) bool { return !other })

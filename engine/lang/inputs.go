@@ -4,6 +4,7 @@ import (
 	"go.starlark.net/starlark"
 
 	"github.com/atlantide-org/atlantide-operator/engine/lang/py"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
 // api is the atlantide handle: inputs, secrets and the pure functions (lang.md §8.3).
@@ -47,7 +48,7 @@ func (ev *evaluation) input(t *starlark.Thread, args starlark.Tuple, kwargs []st
 		return v, nil
 	}
 	if p[1] == nil {
-		return nil, languageErrorf("input '%s' is not set; pass it with --var, set it under [inputs], or give a default", string(name))
+		return nil, languageErrorf("%w; %s, or give a default", model.UnsetInputError{Name: string(name)}, model.AdviceSetInput)
 	}
 	recorded, err := canonical(t, p[1], "input '"+string(name)+"'")
 	if err != nil {

@@ -147,7 +147,7 @@ func (p *place) namespaceFull(ctx context.Context, owners map[string]usage) erro
 	if t.orphans != nil {
 		text += p.leftByOrphans(ctx, owners)
 	}
-	return model.Errorf(model.ProviderError, model.ClassTransient, "%s; delete or shrink files, or ask for a larger quota; it is tried again", text)
+	return model.Errorf(model.ProviderError, model.ClassTransient, "%s; delete or shrink files, or ask the platform team for a larger quota", text)
 }
 
 // leftByOrphans says how much of what a namespace has belongs to nobody any more.

@@ -46,12 +46,12 @@ func (t tenants) aboveFloor(p *place, growth usage, ahead int64) error {
 	case s.Bytes > 0 && growth.bytes > 0 && bytes < floor.bytes:
 		return model.Errorf(model.ProviderError, model.ClassTransient,
 			"'%s' is not written: the volume of all namespaces has %s free, and %s of it are kept free (--local-free-floor); "+
-				"what deletes or shrinks files goes on; it is tried again, and who runs the operator can enlarge the volume or have orphans purged",
+				"what deletes or shrinks files goes on; ask the platform team to enlarge the volume or to purge orphans",
 			shown(p.shown), sizeText(max(s.FreeBytes-ahead, 0)), sizeText(floor.bytes))
 	case s.Entries > 0 && growth.entries > 0 && entries < floor.entries:
 		return model.Errorf(model.ProviderError, model.ClassTransient,
 			"'%s' is not written: the volume of all namespaces has room for %d more files and folders, and for %d it is kept; "+
-				"what deletes files goes on; it is tried again, and who runs the operator can enlarge the volume or have orphans purged",
+				"what deletes files goes on; ask the platform team to enlarge the volume or to purge orphans",
 			shown(p.shown), s.FreeEntries, floor.entries)
 	}
 	return nil

@@ -163,7 +163,7 @@ func (t tenants) locate(r *model.Request, p string) (*place, error) {
 		room: &room{t, r.Owner.Namespace, r.Owner.Partition}}, nil
 }
 
-var errOff = refuse("local files are switched off in this installation: the operator runs without a local data root (--local-data-root)")
+var errOff = refuse("local files are switched off in this installation: the operator runs without a local data root; ask the platform team for one (--local-data-root)")
 
 // ownerFolder is "{namespace}/{uid}"; it accepts nothing that could be a
 // path of another meaning.

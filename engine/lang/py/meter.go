@@ -197,7 +197,7 @@ func (m *Meter) Size(bytes int64) error {
 
 func (m *Meter) exhaust() error {
 	m.exhausted = true
-	return fuelErrorf("the config needs more than its budget of %d steps; make it do less, or raise the budget with --fuel or [lang] fuel", m.limits.Fuel)
+	return fuelErrorf("the config needs more than its budget of %d steps; make it do less, or %s", m.limits.Fuel, model.AdviceRaiseFuel)
 }
 
 func (m *Meter) interrupted() error {
