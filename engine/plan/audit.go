@@ -22,6 +22,9 @@ type audit struct {
 	rotated    map[string][]string // node id → sorted fields
 	matched    bool
 	mismatched int
+	// shared are the secrets that every mismatched field holds: the rotation of one of them
+	// explains all mismatches.
+	shared []model.SecretRef
 }
 
 func (a *audit) run(changes []Change) error {
@@ -66,8 +69,15 @@ func (a *audit) rotatedFields(c *Change) ([]string, error) {
 			return nil, err
 		case matches:
 			a.matched = true
+		case recorded == "":
+			rotated = append(rotated, field)
 		default:
-			missed = missed || recorded != ""
+			if refs := secretRefs(value); a.mismatched == 0 && !missed {
+				a.shared = refs
+			} else {
+				a.shared = slices.DeleteFunc(a.shared, func(ref model.SecretRef) bool { return !slices.Contains(refs, ref) })
+			}
+			missed = true
 			rotated = append(rotated, field)
 		}
 	}
@@ -97,11 +107,11 @@ func (a *audit) matches(c *Change, field string, value any, recorded string) (bo
 
 // warnings say when the key looks wrong rather than the secrets changed (PL-6).
 func (a *audit) warnings() []string {
-	if a.matched || a.mismatched < 2 {
+	if a.matched || a.mismatched < 2 || len(a.shared) > 0 {
 		return nil
 	}
 	return []string{fmt.Sprintf(
-		"every secret that was recorded reads as rotated, in %d resources: the secrets_key is probably not the one that wrote this state", a.mismatched)}
+		"every secret that was recorded reads as rotated, in %d resources: %s", a.mismatched, model.AdviceCheckKey)}
 }
 
 // outputScope begins the name under which a row keeps the digest of a stack output that it

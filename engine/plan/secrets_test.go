@@ -118,6 +118,23 @@ func remembered(t *testing.T, c *config, v *vault, byRow bool) *state.Snapshot {
 	return snapshot
 }
 
+// PL-6: one rotation says nothing about the key, however many resources hold the secret.
+func TestRotationOfASharedSecret(t *testing.T) {
+	c, v := secretive(), newVault()
+	for _, n := range c.nodes {
+		for field, value := range n.Properties {
+			if model.HoldsSecret(value) {
+				n.Properties[field] = model.SecretRef{Name: "db"}.Marker()
+			}
+		}
+	}
+	snapshot := remembered(t, c, v, false)
+	v.values["db"] = "other"
+	if p := mustPlan(t, c, snapshot, v.with); !p.Runs() || len(p.Warnings) > 0 {
+		t.Errorf("it runs: %t, warnings %q", p.Runs(), p.Warnings)
+	}
+}
+
 func TestRotation(t *testing.T) {
 	for _, tc := range []struct {
 		why      string
