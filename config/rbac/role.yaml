@@ -27,6 +27,7 @@ rules:
   resources:
   - serviceaccounts
   verbs:
+  - get
   - impersonate
 - apiGroups:
   - atlantide.io

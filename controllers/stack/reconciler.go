@@ -45,7 +45,7 @@ import (
 // +kubebuilder:rbac:groups="",namespace=atlantide-system,resources=events,verbs=create;patch
 // +kubebuilder:rbac:groups="",namespace=atlantide-system,resources=secrets,resourceNames=atlantide-sealing-key,verbs=get
 // +kubebuilder:rbac:groups="",namespace=atlantide-system,resources=secrets,verbs=create
-// +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=impersonate
+// +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=get;impersonate
 
 // Reconciler brings Stacks to what they declare.
 type Reconciler struct {

@@ -34,6 +34,11 @@ func (l *land) secret(name string, data map[string]string) {
 	}
 }
 
+func (l *land) serviceAccount(name string) {
+	l.Helper()
+	l.Expect(l.client.Create(l.Context(), &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: l.namespace, Name: name}})).To(gomega.Succeed())
+}
+
 // allow lets a service account of the Stacks' namespace get Secrets.
 func (l *land) allow(account string, names ...string) {
 	l.Helper()
@@ -79,6 +84,8 @@ func TestSecretOfAStack(t *testing.T) {
 			}
 		})
 	}
+	waits("service account 'deployer' does not exist", "spec.serviceAccountName")
+	l.serviceAccount("deployer")
 	waits("may not get Secret", "Role")
 	l.allow("deployer", "app")
 	waits("does not exist", "create it")
@@ -146,6 +153,7 @@ func TestSecretsOfAnotherAccount(t *testing.T) {
 	l := newLand(t)
 	l.operate()
 	l.secret("app", map[string]string{"token": "sentinel"})
+	l.serviceAccount(secrets.DefaultAccount)
 	l.allow("powerful", "app")
 	s := l.settled(l.create(l.stackOf("app", secretFile(), readsFrom("app"))), metav1.ConditionFalse, v1alpha1.ReasonSecretsUnavailable)
 	if m := message(s); !strings.Contains(m, "'default'") || !strings.Contains(m, "may not get Secret") {

@@ -31,6 +31,7 @@ type reader struct {
 	namespace, account string
 	spec               *v1alpha1.StackSecrets
 	client             func() (corev1.SecretInterface, error) // made once, when it is needed
+	accounts           corev1.ServiceAccountInterface         // read as the operator
 	asked              atomic.Bool
 
 	mu   sync.Mutex
@@ -43,8 +44,9 @@ type reading struct {
 	values map[string]secrets.Text // nil = not read yet
 }
 
-func newReader(config *rest.Config, stack *v1alpha1.Stack) *reader {
+func newReader(config *rest.Config, own corev1.ServiceAccountsGetter, stack *v1alpha1.Stack) *reader {
 	k := &reader{namespace: stack.Namespace, account: stack.Spec.ServiceAccountName, spec: stack.Spec.Secrets, seen: map[string]*reading{}}
+	k.accounts = own.ServiceAccounts(k.namespace)
 	if k.account == "" {
 		k.account = DefaultAccount
 	}
@@ -119,7 +121,7 @@ func (k *reader) read(ctx context.Context, at place) (map[string]secrets.Text, e
 	defer cancel()
 	secret, err := client.Get(ctx, at.secret, metav1.GetOptions{})
 	if err != nil {
-		return nil, k.unreadable(at, err)
+		return nil, k.unreadable(ctx, at, err)
 	}
 	r.values = make(map[string]secrets.Text, len(secret.Data))
 	for key, value := range secret.Data {
@@ -147,19 +149,29 @@ func (k *reader) reading(secret string) *reading {
 
 // unreadable says what stands in the way and who mends it. Nothing in the Stack does, so
 // all of it is tried again.
-func (k *reader) unreadable(at place, err error) error {
+func (k *reader) unreadable(ctx context.Context, at place, err error) error {
 	switch {
 	case apierrors.IsNotFound(err):
 		return passing("Secret '%s' does not exist in namespace '%s' for service account '%s'; create it with the key '%s'", at.secret, k.namespace, k.account, at.key)
 	case refusesActing(err):
 		return passing("the operator may not act as service account '%s' of namespace '%s' to read key '%s' of Secret '%s'; "+
-			"allow its own account the verb impersonate on serviceaccounts, in that namespace at least", k.account, k.namespace, at.key, at.secret)
+			"ask the platform team to allow its own account the verb impersonate on serviceaccounts, in that namespace at least", k.account, k.namespace, at.key, at.secret)
+	case apierrors.IsForbidden(err) && k.accountMissing(ctx):
+		return passing("service account '%s' does not exist in namespace '%s', so key '%s' of Secret '%s' cannot be read; "+
+			"create it and let it get that Secret, or name another account in spec.serviceAccountName", k.account, k.namespace, at.key, at.secret)
 	case apierrors.IsForbidden(err):
 		return passing("service account '%s' of namespace '%s' may not get Secret '%s', whose key '%s' is asked for; "+
 			"bind it to a Role with the verb get on secrets and the resource name '%s', or name another account in spec.serviceAccountName",
 			k.account, k.namespace, at.secret, at.key, at.secret)
 	}
 	return passing("cannot read Secret '%s' of namespace '%s', whose key '%s' is asked for, as service account '%s': %w", at.secret, k.namespace, at.key, k.account, err)
+}
+
+// accountMissing reports whether the account is known not to exist. The API server
+// impersonates any name, so its refusal does not tell.
+func (k *reader) accountMissing(ctx context.Context) bool {
+	_, err := k.accounts.Get(ctx, k.account, metav1.GetOptions{})
+	return apierrors.IsNotFound(err)
 }
 
 // refusesActing reports whether it is the acting as an account that was refused, and not

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
@@ -119,4 +120,28 @@ func TestNoImpersonation(t *testing.T) {
 	}, createOptions)
 	w.Expect(err).NotTo(gomega.HaveOccurred())
 	w.granted(func() error { _, err := w.open(s, stack).Resolve(t.Context(), ref); return err })
+}
+
+func TestMissingAccount(t *testing.T) {
+	get := rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"serviceaccounts"}, Verbs: []string{"get"}}
+	for _, c := range []struct {
+		reason, account string
+		rights          []rbacv1.PolicyRule
+		want            string
+	}{
+		{"a misspelt account", "deploier", []rbacv1.PolicyRule{impersonate, get}, "service account 'deploier' does not exist"},
+		{"one that exists lacks a right", "deployer", []rbacv1.PolicyRule{impersonate, get}, "may not get Secret"},
+		{"an operator that may not look does not guess", "deploier", []rbacv1.PolicyRule{impersonate}, "may not get Secret"},
+	} {
+		t.Run(c.reason, func(t *testing.T) {
+			w := newTown(t, c.rights...)
+			_, err := w.CoreV1().ServiceAccounts(w.tenant).Create(t.Context(), &corev1.ServiceAccount{ObjectMeta: objectMeta("deployer")}, createOptions)
+			w.Expect(err).NotTo(gomega.HaveOccurred())
+			s, stack := w.sessions(), w.stack(func(s *v1alpha1.Stack) { s.Spec.ServiceAccountName = c.account })
+			w.granted(func() error { return s.Check(t.Context()) })
+			_, err = w.open(s, stack).Resolve(t.Context(), model.SecretRef{Name: "app/token"})
+			w.Expect(err).To(gomega.MatchError(gomega.ContainSubstring(c.want)))
+			w.Expect(model.ClassOf(err)).To(gomega.Equal(model.ClassTransient))
+		})
+	}
 }

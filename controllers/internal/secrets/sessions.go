@@ -42,6 +42,7 @@ type Options struct {
 // Sessions begins the secrets of reconciles. It is safe for concurrent use.
 type Sessions struct {
 	config  *rest.Config
+	own     corev1.ServiceAccountsGetter
 	sealing *sealing
 }
 
@@ -60,7 +61,7 @@ func New(o Options) (*Sessions, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Sessions{config: config, sealing: &sealing{
+	return &Sessions{config: config, own: own, sealing: &sealing{
 		secrets: own.Secrets(o.Namespace), namespace: o.Namespace, name: o.SealingKey, records: o.Records, rand: o.Rand,
 	}}, nil
 }
@@ -89,7 +90,7 @@ func (s *Sessions) Open(ctx context.Context, stack *v1alpha1.Stack) (*Session, e
 	if err != nil {
 		return nil, err
 	}
-	provider := newReader(s.config, stack)
+	provider := newReader(s.config, s.own, stack)
 	registry, err := secrets.NewRegistry(KubernetesName, provider, refused(secrets.EnvName), refused(secrets.KeyfileName))
 	if err != nil {
 		return nil, err
