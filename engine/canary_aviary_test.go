@@ -160,9 +160,11 @@ func (a *aviary) sayPlan(where string, p *plan.Plan) {
 	for _, detail := range []plan.Detail{plan.DetailShort, plan.DetailFull} {
 		a.say(where+": text", p.TextWith(plan.TextOptions{Detail: detail, ShowUnchanged: true}))
 	}
-	a.say(where+": public text", p.TextWith(plan.TextOptions{Public: true}))
+	for _, d := range []plan.Disclosure{plan.DiscloseAll, plan.DisclosePrintable, plan.DiscloseNone} {
+		a.say(where+": public text", p.TextWith(plan.TextOptions{Public: d}))
+		a.sayJSON(where+": public payload", p.Overview(d))
+	}
 	a.sayJSON(where+": payload", p.PayloadWithValues())
-	a.sayJSON(where+": public payload", p.PublicPayload())
 	body, err := p.Body()
 	if err != nil {
 		a.Fatal(err)

@@ -111,7 +111,7 @@ func TestDerivedIsNotShownWithoutAKey(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		tells(t, "the plan", p.Text()+p.TextWith(plan.TextOptions{Detail: plan.DetailFull})+p.TextWith(plan.TextOptions{Public: true})+string(values), "sentinel-1")
+		tells(t, "the plan", p.Text()+p.TextWith(plan.TextOptions{Detail: plan.DetailFull})+p.TextWith(plan.TextOptions{Public: plan.DiscloseAll})+string(values), "sentinel-1")
 	}
 }
 
@@ -135,7 +135,7 @@ func TestOlderStatesAreSealed(t *testing.T) {
 	if p.HasPending() || !p.Unsynced() || len(p.Outputs.Set) != 2 {
 		t.Errorf("the plan has %v and the outputs %v to do, and %t to bring in line", pendingOf(p), p.Outputs.Set, p.Unsynced())
 	}
-	tells(t, "the plan", p.Text()+p.TextWith(plan.TextOptions{Public: true}), "sentinel-1")
+	tells(t, "the plan", p.Text()+p.TextWith(plan.TextOptions{Public: plan.DiscloseAll}), "sentinel-1")
 	d.apply(chainedFiles)
 	tells(t, "the store", dump(), "sentinel-1")
 	d.settled("after it was sealed", chainedFiles)

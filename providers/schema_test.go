@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -35,5 +36,28 @@ func TestSchemaFileIsCurrent(t *testing.T) {
 	projectFolder := cmpopts.IgnoreFields(model.Address{}, "Roots")
 	if diff := cmp.Diff(builtIn(t).Providers(), generated(t).Providers(), patterns, projectFolder); diff != "" {
 		t.Errorf("schema.json is not current (-want +got); run: make generate\n%s", diff)
+	}
+}
+
+// Fields are printable by default, so a new type must not forget to mark its free text.
+func TestFreeTextIsOpaque(t *testing.T) {
+	freeText := []string{"content", "environment", "statements", "assume_role_policy", "description", "comment", "records"}
+	var check func(owner string, fields []model.Field)
+	check = func(owner string, fields []model.Field) {
+		for _, f := range fields {
+			if want := f.Mutability != model.Computed && slices.Contains(freeText, f.Name); f.Opaque != want {
+				t.Errorf("%s.%s: opaque is %t", owner, f.Name, f.Opaque)
+			}
+			for inner := &f.Type; inner != nil; inner = inner.Elem {
+				if inner.Nested != nil {
+					check(inner.Nested.Name, inner.Nested.Fields)
+				}
+			}
+		}
+	}
+	for _, provider := range builtIn(t).Providers() {
+		for _, resource := range provider.Types {
+			check(resource.Name, resource.Fields)
+		}
 	}
 }

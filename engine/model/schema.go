@@ -47,7 +47,7 @@ type Field struct {
 	Default      Value      `json:"default,omitzero"` // used when not Required; deep-copied by whoever takes it
 	Sensitive    bool       `json:"sensitive,omitzero"`
 	FromSource   bool       `json:"from_source,omitzero"`   // copied from the config's own files: as open as the config, whose literals are recorded too
-	Printable    bool       `json:"printable,omitzero"`     // may be shown to everybody who may read a plan (operator.md 1.11)
+	Opaque       bool       `json:"opaque,omitzero"`        // free text or a document: published plans show its digest (operator.md 1.16)
 	PhysicalName bool       `json:"physical_name,omitzero"` // holds the name the object has in the cloud
 	Literal      bool       `json:"literal,omitzero"`       // a handle is refused
 	// DerivedFrom, of a computed field, are the inputs that its value tells something of: where

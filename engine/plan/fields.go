@@ -23,6 +23,7 @@ type FieldChange struct {
 	Reordered bool // of a list: the same items; Old and New are what identifies them
 
 	unrecorded bool // the old side is a reference, and what it gave is not known any more
+	opaque     bool // both sides are shown as digests
 }
 
 // maxPlaces is how many places of one node are told apart.
@@ -32,7 +33,10 @@ const maxPlaces = 1000
 // of an update and a replace only as far as they differ; omitted is how many more there
 // are, a value that differs in several places counting once. An idle node has none.
 func (p *Plan) Fields(c *Change) (changes []FieldChange, omitted int) {
-	w := &places{tells: p.tellsSecret}
+	return p.fieldsInto(&places{tells: p.tellsSecret}, c)
+}
+
+func (p *Plan) fieldsInto(w *places, c *Change) (changes []FieldChange, omitted int) {
 	switch c.Action {
 	case Create:
 		for _, field := range slices.Sorted(maps.Keys(c.Desired.Properties)) {
@@ -81,29 +85,38 @@ func (f FieldChange) payload() map[string]any {
 func (w *places) changed(p *Plan, c *Change, field string, values Values) {
 	if slices.Contains(c.UpstreamMoved, field) {
 		value, hidden := p.movedValue(c, field, values)
-		f := FieldChange{Path: printable(field), New: value, Moved: true, Sensitive: hidden}
-		w.add(f)
+		w.add(FieldChange{Path: printable(field), New: w.masked(field, value), Moved: true, Sensitive: hidden, opaque: w.opaque(field)})
 		return
 	}
 	noted := len(w.list) + w.omitted
 	before, after := shownSide(p.oldSide(c, field, values)), shownSide(p.newSide(c, field))
 	w.field(field, before, after, isHidden(p.schemas, c.Desired.Type, field))
 	if noted == len(w.list)+w.omitted {
-		w.leaf(printable(field), before, after) // the same reference, to something that changes
+		w.whole(field, before, after) // the same reference, to something that changes
 	}
 }
 
 // field compares a field. A value that is not set is no side of it.
 func (w *places) field(name string, before, after side, hidden bool) {
-	if hidden && (before.present || after.present) {
-		w.add(FieldChange{Path: printable(name), Added: !before.present, Removed: !after.present, Sensitive: true})
-		return
-	}
-	if before.present || after.present {
-		w.compare(printable(name), before, after, 0)
-	} else {
+	switch {
+	case !before.present && !after.present:
 		w.add(FieldChange{Path: printable(name)}) // as "(forced)", which is no field
+	case hidden || w.conceals(before, after):
+		w.add(FieldChange{Path: printable(name), Added: !before.present, Removed: !after.present, Sensitive: true})
+	case w.opaque(name):
+		w.whole(name, before, after)
+	default:
+		before.value, after.value = w.masked(name, before.value), w.masked(name, after.value)
+		w.compare(printable(name), before, after, 0)
 	}
+}
+
+// whole notes a field as one place, without looking into its value.
+func (w *places) whole(name string, before, after side) {
+	before.value, after.value = w.masked(name, before.value), w.masked(name, after.value)
+	f := w.change(printable(name), before, after)
+	f.opaque = w.opaque(name)
+	w.add(f)
 }
 
 // shownSide is absent for a value that is not set.

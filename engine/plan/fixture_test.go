@@ -38,7 +38,11 @@ func testSchemas(t fataler) *model.Schemas {
 	query := resource("aws", "Zones", field("state", model.Immutable), field("names", model.Computed))
 	query.Kind = model.KindData
 	file := resource("local", "File", field("path", model.Immutable), field("content", model.Mutable), field("checksum", model.Computed))
-	file.Fields[0].Printable = true
+	file.Fields[1].Opaque = true
+	rule := &model.NestedType{Name: "Rule", Fields: []model.Field{field("port", model.Mutable), field("description", model.Mutable)}}
+	rule.Fields[1].Opaque = true
+	rules := field("rules", model.Mutable)
+	rules.Type = model.FieldType{Kind: model.KindList, Elem: &model.FieldType{Kind: model.KindNested, Nested: rule}}
 	file.Identity = []string{"path"}
 	file.Address = &model.Address{Kind: model.AddressPath, Fields: []string{"path"}}
 	schemas, err := model.NewSchemas(
@@ -49,6 +53,7 @@ func testSchemas(t fataler) *model.Schemas {
 			resource("aws", "SecurityGroup", field("vpc_id", model.Immutable), field("group_name", model.Immutable), field("ingress", model.Mutable)),
 			resource("aws", "SqsQueue", name, field("fifo", model.Immutable), field("tags", model.Mutable)),
 			resource("aws", "Database", password, token, field("tags", model.Mutable)),
+			resource("aws", "Firewall", rules),
 			query,
 		}},
 	)

@@ -9,19 +9,25 @@ import (
 )
 
 // Payload is the plan's JSON without schema_version, ok and state (PL-17, cli.md 8).
-func (p *Plan) Payload() map[string]any { return p.payload(func(v any) any { return v }) }
-
-// PublicPayload is Payload with digests in place of values, for where others may read it
-// (operator.md 1.11).
-func (p *Plan) PublicPayload() map[string]any { return p.payload(func(v any) any { return veiled(v) }) }
-
-// payload shows inputs and outputs as value gives them; null stays null.
-func (p *Plan) payload(value func(any) any) map[string]any {
-	s := p.Summary()
+func (p *Plan) Payload() map[string]any {
 	changes := make([]any, len(p.Changes))
 	for i := range p.Changes {
-		changes[i] = p.Changes[i].payload()
+		changes[i] = p.Changes[i].Payload()
 	}
+	payload := p.Overview(DiscloseAll)
+	payload["changes"] = changes
+	return payload
+}
+
+// Overview is Payload without "changes", with inputs and outputs as far as d discloses them.
+func (p *Plan) Overview(d Disclosure) map[string]any {
+	value := func(v any) any {
+		if d.withholds() {
+			return veiled(v)
+		}
+		return v
+	}
+	s := p.Summary()
 	inputs, outputs := map[string]any{}, map[string]any{}
 	envs := map[string]any{"declared": []any{}, "selected": []any{}}
 	if c := p.Compilation; c != nil {
@@ -46,7 +52,6 @@ func (p *Plan) payload(value func(any) any) map[string]any {
 		},
 		"inputs":  inputs,
 		"envs":    envs,
-		"changes": changes,
 		"outputs": outputs,
 		"outputs_changed": map[string]any{
 			"set": texts(slices.Sorted(maps.Keys(p.Outputs.Set))), "retired": texts(p.Outputs.Retired),
@@ -61,7 +66,8 @@ func (p *Plan) payload(value func(any) any) map[string]any {
 	return payload
 }
 
-func (c *Change) payload() map[string]any {
+// Payload is the change as an item of "changes". It holds no value.
+func (c *Change) Payload() map[string]any {
 	lifecycle := map[string]any{}
 	if recorded, declared, differ := c.guardFlip(); differ {
 		lifecycle["prevent_destroy"] = []any{recorded, declared}

@@ -23,6 +23,9 @@ type places struct {
 	omitted int
 	aligned int            // cells of tables that were filled, of maxAligned
 	tells   func(any) bool // whether a value reads what is never shown; nil = none does
+
+	public Disclosure          // "" for the author of the config
+	schema *model.ResourceType // of the node, if public; nil = not known
 }
 
 // What is deeper or further away than this is one place: a path has to be readable, and
@@ -45,9 +48,12 @@ func (w *places) add(f FieldChange) {
 	w.list = append(w.list, f)
 }
 
-// leaf notes that a value as a whole is another one. If one side is a secret, neither is
-// shown: the other may be the same one in another form.
-func (w *places) leaf(path string, before, after side) {
+// leaf notes that a value as a whole is another one.
+func (w *places) leaf(path string, before, after side) { w.add(w.change(path, before, after)) }
+
+// change describes one place. If one side is a secret, neither is shown: the other may be the
+// same one in another form.
+func (w *places) change(path string, before, after side) FieldChange {
 	f := FieldChange{Path: path, Added: !before.present, Removed: !after.present}
 	switch {
 	case covert(before.value) || covert(after.value):
@@ -59,7 +65,7 @@ func (w *places) leaf(path string, before, after side) {
 			f.Sensitive, f.Old, f.New = true, nil, nil
 		}
 	}
-	w.add(f)
+	return f
 }
 
 // covert reports whether v holds what is never shown.

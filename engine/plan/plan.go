@@ -60,6 +60,12 @@ func (c *Change) Actionable() bool { return c.Action != Noop }
 // Pending reports whether an apply has anything to do for the change.
 func (c *Change) Pending() bool { return c.Actionable() || c.StateOnly }
 
+// Destructive reports whether the change takes anything away: a delete, a replace even if
+// conditional, or the removal of a guard.
+func (c *Change) Destructive() bool {
+	return c.destroys() || c.Desired != nil && c.Prior != nil && c.Prior.PreventDestroy && !c.Desired.PreventDestroy
+}
+
 // Plan is a changeset with all that an apply, a reviewer and the digest need.
 type Plan struct {
 	Changes     []Change        // every id of either side, sorted
@@ -125,10 +131,20 @@ func (p *Plan) HasChanges() bool { return p.HasPending() || !p.Outputs.Empty() }
 // rows to bring in line that no changeset lists, as after an edit of depends_on (PL-3).
 func (p *Plan) Runs() bool { return p.HasChanges() || p.Unsynced() }
 
-// Destructive reports whether the plan takes anything away: a delete, a replace even if
-// conditional, or the removal of a guard.
+// Destructive reports whether any change of the plan is.
 func (p *Plan) Destructive() bool {
-	return slices.ContainsFunc(p.Changes, func(c Change) bool {
-		return c.destroys() || c.Desired != nil && c.Prior != nil && c.Prior.PreventDestroy && !c.Desired.PreventDestroy
-	})
+	return slices.ContainsFunc(p.Changes, func(c Change) bool { return c.Destructive() })
+}
+
+// ByRisk lists the pending changes in the order in which a reviewer should see them: deletes,
+// replaces, removals of a guard, updates, state-only changes, creates; each by node id.
+func (p *Plan) ByRisk() []*Change {
+	var changes []*Change
+	for i := range p.Changes {
+		if c := &p.Changes[i]; c.Pending() {
+			changes = append(changes, c)
+		}
+	}
+	slices.SortStableFunc(changes, func(a, b *Change) int { return int(blockOf(a) - blockOf(b)) })
+	return changes
 }

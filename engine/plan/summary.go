@@ -14,23 +14,27 @@ type Summary struct {
 func (p *Plan) Summary() Summary {
 	var s Summary
 	for i := range p.Changes {
-		switch p.Changes[i].Action {
-		case Create:
-			s.Create++
-		case Update:
-			s.Update++
-		case Replace:
-			s.Replace++
-		case Delete:
-			s.Delete++
-		case Noop:
-			s.Noop++
-			if p.Changes[i].StateOnly {
-				s.StateOnly++
-			}
-		}
+		s.count(&p.Changes[i])
 	}
 	return s
+}
+
+func (s *Summary) count(c *Change) {
+	switch c.Action {
+	case Create:
+		s.Create++
+	case Update:
+		s.Update++
+	case Replace:
+		s.Replace++
+	case Delete:
+		s.Delete++
+	case Noop:
+		s.Noop++
+		if c.StateOnly {
+			s.StateOnly++
+		}
+	}
 }
 
 // OneLine is the summary as a status shows it: "+1 ~2 ±0 -0".

@@ -27,10 +27,9 @@ func (p *Plan) Text() string { return p.TextWith(TextOptions{}) }
 
 // TextOptions say how much a text tells, and how its parts stand out.
 type TextOptions struct {
-	// Public makes a text for everybody who may read the place where it is shown: a value
-	// appears only if its field is declared printable, else a digest stands for it, by which
-	// a change can be told (operator.md 1.11). It has a line a field at most.
-	Public bool
+	// Public, if set, makes a text for readers other than the config's author, and says which
+	// values they see. Such a text has DetailFull, and lists the changes as ByRisk does.
+	Public Disclosure
 	// MaxBytes bounds the text; 0 = no bound. If the whole plan does not fit, deletes and
 	// replaces get room first, then updates, then creates, and unchanged nodes none. The summary
 	// and a line that counts what was left out are always written: allow 512 bytes for them.
@@ -46,7 +45,7 @@ type Detail string
 
 const (
 	DetailShort Detail = "short" // a line a field; it is the default
-	DetailFull  Detail = "full"  // a line for each place that differs in a value
+	DetailFull  Detail = "full"  // a line for each place that differs in a value; creates list their fields
 	DetailNone  Detail = "none"  // not at all
 )
 
@@ -65,7 +64,7 @@ const (
 	PartWarning Part = "warning"
 )
 
-// textWriter writes a plan; value shows what is not declared printable.
+// textWriter writes a plan; value shows inputs and outputs.
 type textWriter struct {
 	*Plan
 	textBlocks
@@ -82,15 +81,22 @@ func (w *textWriter) painted(part Part, text string) string {
 }
 
 // TextWith is Text as the options want it.
-func (p *Plan) TextWith(options TextOptions) string {
+func (p *Plan) TextWith(options TextOptions) string { return p.TextPages(options)[0] }
+
+// TextPages is TextWith, followed by as many pages of MaxBytes as it takes to name the
+// destructive changes that it has no room for.
+func (p *Plan) TextPages(options TextOptions) []string {
 	w := &textWriter{Plan: p, TextOptions: options, value: shown}
-	if options.Public {
+	if options.Public.withholds() {
 		w.value = veiled
 	}
 	w.writeInputs()
 	w.writeNarrowing()
 	w.writeMoves()
 	groups, leftOut := p.stacks()
+	if options.Public != "" {
+		groups, w.Detail = splitByStack(p.ByRisk()), DetailFull
+	}
 	for _, group := range groups {
 		w.writeStack(group)
 	}
@@ -103,7 +109,7 @@ func (p *Plan) TextWith(options TextOptions) string {
 	fmt.Fprintf(w, "Plan: %s\n", summary)
 	w.writeOutputs()
 	w.writeVerdicts()
-	return w.within(options.MaxBytes, summary)
+	return w.pages(options.MaxBytes, summary)
 }
 
 func (w *textWriter) writeInputs() {
@@ -219,6 +225,17 @@ func (p *Plan) stacks() (groups [][]*Change, leftOut int) {
 	return groups, leftOut
 }
 
+// splitByStack starts a new group wherever the stack changes.
+func splitByStack(changes []*Change) (groups [][]*Change) {
+	for i, c := range changes {
+		if i == 0 || model.StackOf(c.NodeID) != model.StackOf(changes[i-1].NodeID) {
+			groups = append(groups, nil)
+		}
+		groups[len(groups)-1] = append(groups[len(groups)-1], c)
+	}
+	return groups
+}
+
 // StackRule is the line above what is told of a stack.
 func StackRule(stack string) string {
 	stack = printable(stack)
@@ -247,7 +264,9 @@ func (w *textWriter) writeStack(changes []*Change) {
 }
 
 func (w *textWriter) writeChange(c *Change) {
-	w.begin(blockOf(c))
+	kind := blockOf(c)
+	w.begin(kind)
+	w.last().change = c
 	sign, action, part := signs[c.Action], string(c.Action), Part(c.Action)
 	var tags []string
 	if c.Conditional {
@@ -259,6 +278,9 @@ func (w *textWriter) writeChange(c *Change) {
 	if w.SecretsSkipped && c.unchecked() {
 		tags = append(tags, "secret not checked")
 	}
+	if w.Public != "" && kind == blockUnguard && !c.StateOnly {
+		tags = append(tags, "guard removed") // its fields may find no room
+	}
 	if c.StateOnly {
 		sign, action, part = signs[Update], "state", PartUpdate
 		tags = append(tags, c.guardText(), "state only")
@@ -268,10 +290,25 @@ func (w *textWriter) writeChange(c *Change) {
 		fmt.Fprintf(w, "  [%s]", strings.Join(tags, ", "))
 	}
 	w.WriteByte('\n')
-	if c.Action == Replace {
-		w.begin(blockReplaceFields)
+	if !w.listsFields(c) {
+		return
 	}
-	w.writeFields(c)
+	switch {
+	case kind == blockCreate:
+		w.begin(blockCreateFields)
+	case c.Destructive():
+		w.begin(blockDestructiveFields)
+	}
+	if !w.skipBeyond(w.MaxBytes) {
+		w.writeFields(c)
+	}
+}
+
+func (w *textWriter) listsFields(c *Change) bool {
+	if c.Action == Create {
+		return w.Detail == DetailFull
+	}
+	return (c.Action == Update || c.Action == Replace) && w.Detail != DetailNone
 }
 
 // unchecked reports whether the node would be looked at with the help of a secret or of a key.
@@ -298,13 +335,14 @@ func (c *Change) guardText() string {
 }
 
 func (w *textWriter) writeFields(c *Change) {
-	if c.Action != Update && c.Action != Replace || w.Detail == DetailNone {
+	if c.Action == Create {
+		w.writePlaces(c)
 		return
 	}
 	switch {
 	case slices.Equal(c.ChangedFields, []string{forcedField}):
 		w.WriteString("      on demand; nothing in it changed\n")
-	case w.Detail == DetailFull && !w.Public:
+	case w.Detail == DetailFull:
 		w.writePlaces(c)
 	default:
 		w.writeShort(c)
@@ -347,10 +385,7 @@ func (w *textWriter) shownField(c *Change, field string, value any) string {
 	if value != nil && schema != nil && isSensitive(schema, field) {
 		return sensitiveText
 	}
-	if schema != nil && schema.Field(field) != nil && schema.Field(field).Printable {
-		return shown(value)
-	}
-	return w.value(value)
+	return shown(value)
 }
 
 func (w *textWriter) writeOutputs() {

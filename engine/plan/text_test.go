@@ -136,7 +136,7 @@ func TestTextHoldsNoControlCharacter(t *testing.T) {
 	})
 }
 
-// What others may read shows no value that its schema does not declare printable
+// What others may read shows no value that its schema declares opaque
 // (operator.md 1.11).
 func TestPublicViewHidesValues(t *testing.T) {
 	c := network()
@@ -148,8 +148,8 @@ func TestPublicViewHidesValues(t *testing.T) {
 	snapshot.Rows[fileID].Properties["content"] = "canary-of-a-row"
 	p := mustPlan(t, c, snapshot)
 
-	text := p.TextWith(plan.TextOptions{Public: true})
-	payload, err := model.EncodeJSON(p.PublicPayload())
+	text := p.TextWith(plan.TextOptions{Public: plan.DisclosePrintable})
+	payload, err := model.EncodeJSON(p.Overview(plan.DisclosePrintable))
 	if err != nil {
 		t.Fatal(err)
 	}

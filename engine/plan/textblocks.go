@@ -12,15 +12,18 @@ type textBlocks struct {
 	strings.Builder
 
 	blocks  []block
-	heading int // index of the latest blockStack
+	heading int                     // index of the latest blockStack
+	written [blockUnchanged + 1]int // bytes of the finished blocks, by kind
 }
 
 // block is a run of whole lines that is kept or left out as one. It ends where the next begins.
 type block struct {
 	kind    blockKind
-	start   int // offset in the text
-	heading int // index of the block that has to be shown with it; its own if there is none
+	start   int     // offset in the text
+	heading int     // index of the block that has to be shown with it; its own if there is none
+	change  *Change // the one that the block names; nil = none
 	kept    bool
+	skipped bool // not written in full, so it cannot be kept
 }
 
 type blockKind int
@@ -32,16 +35,21 @@ const (
 	blockStack             // the heading of a stack; the kinds below stand under one
 	blockDelete
 	blockReplace
-	blockReplaceFields // apart from their node, so that they push no other node's name out
+	blockUnguard           // any other change that removes prevent_destroy
+	blockDestructiveFields // apart from their node, so that they push no other node's name out
 	blockUpdate
 	blockStateOnly
 	blockCreate
+	blockCreateFields
 	blockUnchanged
 )
 
 var blockKinds = map[Action]blockKind{Create: blockCreate, Update: blockUpdate, Replace: blockReplace, Delete: blockDelete, Noop: blockUnchanged}
 
 func blockOf(c *Change) blockKind {
+	if c.Destructive() && !c.destroys() {
+		return blockUnguard
+	}
 	if c.StateOnly {
 		return blockStateOnly
 	}
@@ -50,6 +58,9 @@ func blockOf(c *Change) blockKind {
 
 // begin starts a block: what is written next belongs to it.
 func (t *textBlocks) begin(kind blockKind) {
+	if len(t.blocks) > 0 {
+		t.written[t.last().kind] += t.Len() - t.last().start
+	}
 	b := block{kind: kind, start: t.Len(), heading: len(t.blocks), kept: kind == blockSummary}
 	switch {
 	case kind == blockStack:
@@ -58,6 +69,16 @@ func (t *textBlocks) begin(kind blockKind) {
 		b.heading = t.heading
 	}
 	t.blocks = append(t.blocks, b)
+}
+
+func (t *textBlocks) last() *block { return &t.blocks[len(t.blocks)-1] }
+
+// skipBeyond gives up the current block if earlier ones of its kind already exceed maxBytes, and
+// reports whether it did. It spares a large plan the rendering of fields that nobody will see.
+func (t *textBlocks) skipBeyond(maxBytes int) bool {
+	b := t.last()
+	b.skipped = maxBytes > 0 && t.written[b.kind] > maxBytes
+	return b.skipped
 }
 
 func (t *textBlocks) textOf(i int) string {
@@ -75,11 +96,11 @@ const (
 	notesShare = 8
 )
 
-// within returns the text, shortened as TextOptions.MaxBytes says. What is kept stays in its
-// order. all counts the nodes of the whole text.
-func (t *textBlocks) within(maxBytes int, all Summary) string {
+// pages returns the text, shortened as TextOptions.MaxBytes says, and then its overflow. What is
+// kept stays in its order. all counts the nodes of the whole text.
+func (t *textBlocks) pages(maxBytes int, all Summary) []string {
 	if maxBytes == 0 || t.Len() <= maxBytes {
-		return t.String()
+		return []string{t.String()}
 	}
 	t.choose(maxBytes - summaryBytes)
 	var out strings.Builder
@@ -91,13 +112,38 @@ func (t *textBlocks) within(maxBytes int, all Summary) string {
 			out.WriteString(t.textOf(i))
 		}
 	}
-	return out.String()
+	return append([]string{out.String()}, t.overflow(maxBytes)...)
+}
+
+// overflow names the destructive changes that are not kept, in pages of maxBytes. A page holds
+// at least one name, however long.
+func (t *textBlocks) overflow(maxBytes int) (pages []string) {
+	var page strings.Builder
+	heading := -1
+	for i, b := range t.blocks {
+		if b.kept || b.change == nil || !b.change.Destructive() {
+			continue
+		}
+		if page.Len() > 0 && page.Len()+len(t.textOf(b.heading))+len(t.textOf(i)) > maxBytes {
+			pages = append(pages, page.String())
+			page.Reset()
+		}
+		if page.Len() == 0 || heading != b.heading {
+			heading = b.heading
+			page.WriteString(t.textOf(heading))
+		}
+		page.WriteString(t.textOf(i))
+	}
+	if page.Len() > 0 {
+		pages = append(pages, page.String())
+	}
+	return pages
 }
 
 // choose marks the blocks that are kept in room bytes. No node is kept while a more important
 // one is left out.
 func (t *textBlocks) choose(room int) {
-	if !t.keep(&room, blockDelete, blockReplace) {
+	if !t.keep(&room, blockDelete, blockReplace, blockUnguard) {
 		return
 	}
 	share := room / notesShare
@@ -105,7 +151,7 @@ func (t *textBlocks) choose(room int) {
 	t.keep(&share, blockVerdict)
 	t.keep(&share, blockNote)
 	room += share
-	for _, kind := range []blockKind{blockReplaceFields, blockUpdate, blockStateOnly, blockCreate, blockVerdict, blockNote} {
+	for _, kind := range []blockKind{blockDestructiveFields, blockUpdate, blockStateOnly, blockCreate, blockCreateFields, blockVerdict, blockNote} {
 		if !t.keep(&room, kind) {
 			return
 		}
@@ -124,7 +170,7 @@ func (t *textBlocks) keep(room *int, kinds ...blockKind) bool {
 		if b.heading != i && !t.blocks[b.heading].kept {
 			size += len(t.textOf(b.heading))
 		}
-		if size > *room {
+		if b.skipped || size > *room {
 			all = false
 			continue
 		}
@@ -137,16 +183,17 @@ func (t *textBlocks) keep(room *int, kinds ...blockKind) bool {
 // omissions is the line that counts what is not kept.
 func (t *textBlocks) omissions(all Summary) string {
 	n := map[blockKind]int{}
+	nodes := Summary{Noop: all.Noop - all.StateOnly}
 	for i, b := range t.blocks {
-		if !b.kept && strings.TrimSpace(t.textOf(i)) != "" {
+		switch {
+		case b.kept:
+		case b.change != nil && b.change.Pending():
+			nodes.count(b.change)
+		case b.skipped || strings.TrimSpace(t.textOf(i)) != "":
 			n[b.kind]++
 		}
 	}
 	var parts []string
-	nodes := Summary{
-		Create: n[blockCreate], Update: n[blockUpdate], Replace: n[blockReplace], Delete: n[blockDelete],
-		StateOnly: n[blockStateOnly], Noop: n[blockStateOnly] + all.Noop - all.StateOnly,
-	}
 	if nodes != (Summary{}) {
 		parts = append(parts, nodes.String())
 	}
@@ -154,7 +201,8 @@ func (t *textBlocks) omissions(all Summary) string {
 		kind   blockKind
 		format string
 	}{
-		{blockReplaceFields, "the fields of %d replace(s)"},
+		{blockDestructiveFields, "the fields of %d destructive change(s)"},
+		{blockCreateFields, "the fields of %d create(s)"},
 		{blockVerdict, "%d line(s) of policies and warnings"},
 		{blockNote, "%d output(s) and note(s)"},
 	} {

@@ -85,9 +85,33 @@ func TestBoundedTextLaw(t *testing.T) {
 	})
 }
 
-func TestPublicTextIgnoresFullDetail(t *testing.T) {
-	p := mixedPlan(t, plan.Summary{Update: 1})
-	if got := p.TextWith(plan.TextOptions{Public: true, Detail: plan.DetailFull}); got != p.TextWith(plan.TextOptions{Public: true}) {
-		t.Errorf("it shows more:\n%s", got)
+// Law: the pages keep the bound, and together name every delete and replace exactly once.
+func TestTextPagesLaw(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		n := rapid.SliceOfN(rapid.IntRange(0, 50), 4, 4).Draw(t, "nodes")
+		p := mixedPlan(t, plan.Summary{Create: n[0], Update: n[1], Replace: n[2], Delete: n[3]})
+		maxBytes := rapid.IntRange(512, 4096).Draw(t, "maxBytes")
+		pages := p.TextPages(plan.TextOptions{Public: plan.DisclosePrintable, MaxBytes: maxBytes})
+		for i, page := range pages {
+			if len(page) > maxBytes {
+				t.Fatalf("page %d has %d bytes", i+1, len(page))
+			}
+		}
+		text := strings.Join(pages, "")
+		for row, count := range map[string]int{"± replace": n[2], "- delete ": n[3]} {
+			for i := range count {
+				if strings.Count(text, fmt.Sprintf("%s local.File:n%04d", row, i)) != 1 {
+					t.Fatalf("%s of node %d is not there once:\n%s", row, i, text)
+				}
+			}
+		}
+	})
+}
+
+func TestRemovedGuardIsNotPushedOut(t *testing.T) {
+	p := mixedPlan(t, plan.Summary{Update: 400})
+	p.Changes[399].Prior.PreventDestroy = true
+	if text := p.TextWith(plan.TextOptions{Public: plan.DisclosePrintable, MaxBytes: 4096}); !strings.Contains(text, "n0399  [guard removed]") {
+		t.Error(text)
 	}
 }

@@ -1,6 +1,9 @@
 package plan
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 const (
 	movedText      = " (same reference, another value than at its last apply)"
@@ -15,7 +18,10 @@ const (
 
 // writePlaces tells each place that differs in a line.
 func (w *textWriter) writePlaces(c *Change) {
-	fields, omitted := w.Fields(c)
+	fields, omitted := w.publicFields(c, w.Public)
+	if c.Action == Create {
+		fields = slices.DeleteFunc(fields, func(f FieldChange) bool { return !f.Added }) // not set
+	}
 	for i, f := range fields {
 		if i == maxLines {
 			omitted += len(fields) - i
@@ -30,6 +36,9 @@ func (w *textWriter) writePlaces(c *Change) {
 
 func placeText(f FieldChange) string {
 	old, now := near(f.Old, f.New)
+	if f.opaque {
+		old, now = veiled(f.Old), veiled(f.New)
+	}
 	if f.Unknown {
 		now = knownLater
 	}

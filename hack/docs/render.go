@@ -16,6 +16,7 @@ What a config can import and declare, by provider. [The language](language.md) s
 
 - *absent*: what holds when the field is left out.
 - *a change*: ` + "`updates`" + ` the object in place, or ` + "`replaces`" + ` it by a new one. Of a data source it ` + "`reads again`" + `.
+- *Opaque*: by default a Stack's [plan view](stacks.md#the-plan-view) shows a digest in place of the value.
 - Outputs are known when the object was made. In a config each is a reference.
 - Every type also takes ` + "`lifecycle`" + ` and ` + "`depends_on`" + `.
 `
@@ -172,6 +173,9 @@ func meaning(f *model.Field) string {
 	}
 	if f.Literal {
 		parts = append(parts, "A literal: no reference.")
+	}
+	if f.Opaque {
+		parts = append(parts, "*Opaque.*")
 	}
 	if f.Sensitive {
 		parts = append(parts, "**Sensitive.**")

@@ -27,8 +27,8 @@ func declared(roots []string) *model.ProviderSchema {
 				Address:  &model.Address{Kind: model.AddressPath, Fields: []string{fieldPath}, Roots: roots},
 				Identity: []string{fieldPath},
 				Fields: []model.Field{
-					{Name: fieldPath, Type: text, Mutability: model.Immutable, Required: true, Printable: true, Doc: "Where the file is, relative to the root."},
-					{Name: fieldContent, Type: text, Mutability: model.Mutable, Default: "", Doc: "The text, written as UTF-8."},
+					{Name: fieldPath, Type: text, Mutability: model.Immutable, Required: true, Doc: "Where the file is, relative to the root."},
+					{Name: fieldContent, Type: text, Mutability: model.Mutable, Default: "", Opaque: true, Doc: "The text, written as UTF-8."},
 					{Name: fieldChecksum, Type: text, Mutability: model.Computed, DerivedFrom: []string{fieldContent}, Derive: model.DeriveSHA256, Doc: "The hex SHA-256 of the content."},
 				},
 			},

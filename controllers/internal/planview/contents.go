@@ -14,14 +14,19 @@ import (
 // contents are the data of a view, each within its share. Text and payload name the
 // digest, so that what was read ties to what is approved.
 func contents(v View) (map[string]string, error) {
-	document := v.Plan.PublicPayload()
+	document := v.Plan.Overview(plan.DisclosePrintable)
+	changes := []any{}
+	for _, c := range v.Plan.ByRisk() {
+		changes = append(changes, c.Payload())
+	}
+	document["changes"] = changes
 	document["digest"] = v.Digest
 	payload, err := fit(document, "changes", maxPayload)
 	if err != nil {
 		return nil, err
 	}
 	last := "\nDigest: " + v.Digest + "\n"
-	text := v.Plan.TextWith(plan.TextOptions{Public: true, MaxBytes: maxText - len(last)})
+	text := v.Plan.TextWith(plan.TextOptions{Public: plan.DisclosePrintable, MaxBytes: maxText - len(last)})
 	data := map[string]string{KeyText: text + last, KeyPayload: payload}
 	if v.Report != nil || v.Failed != "" {
 		if data[KeyRun], err = fit(runDocument(v), "nodes", maxRun); err != nil {

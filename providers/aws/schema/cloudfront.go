@@ -6,7 +6,7 @@ import "github.com/atlantide-org/atlantide-operator/engine/model"
 func delivery() []*model.ResourceType {
 	access := identified("oac_id", resource("OriginAccessControl", "How CloudFront signs its requests to a bucket.", global(), []model.Field{
 		named(immutable("oac_name", text, "Name.")),
-		or(mutable("description", text, "What it is for."), ""),
+		opaque(or(mutable("description", text, "What it is for."), "")),
 		computed("oac_id", text, "Id."),
 	}))
 	distribution := identified("distribution_id", resource("CloudFrontDistribution", "A distribution in front of one bucket.", globalTagged(), []model.Field{
@@ -14,7 +14,7 @@ func delivery() []*model.ResourceType {
 		mutable("oac_id", text, "Origin access control."),
 		or(mutable("default_root_object", text, "Object that stands for the root."), "index.html"),
 		or(mutable("enabled", boolean, "Serve viewers."), true),
-		or(mutable("comment", text, "A remark."), ""),
+		opaque(or(mutable("comment", text, "A remark."), "")),
 		compared(model.EqualDNSName, or(mutable("aliases", texts, "Further host names."), []any{})),
 		or(mutable("certificate_arn", nullableText, "Certificate of the further host names."), nil),
 		or(mutable("minimum_protocol_version", text, "Lowest TLS policy of viewers."), "TLSv1.2_2021"),

@@ -23,7 +23,7 @@ func names() []*model.ResourceType {
 	}))
 	zone := identified("zone_id", resource("Route53HostedZone", "A public zone.", global(), []model.Field{
 		compared(model.EqualDNSName, named(immutable("domain", domain, "Name of the zone."))),
-		or(mutable("comment", text, "A remark."), ""),
+		opaque(or(mutable("comment", text, "A remark."), "")),
 		computed("zone_id", text, "Id."),
 		compared(model.EqualDNSName, computed("name_servers", texts, "Servers to delegate to.")),
 	}))
@@ -32,7 +32,7 @@ func names() []*model.ResourceType {
 		compared(model.EqualDNSName, immutable("record_name", text, "Name.")),
 		or(immutable("record_type", oneOf("A", "AAAA", "CNAME", "TXT", "MX", "NS"), "Type."), "A"),
 		or(mutable("ttl", integer, "Seconds that an answer is good for; an alias has none of its own."), int64(defaultTTL)),
-		compared(model.EqualSet, or(mutable("records", texts, "Values, as the type writes them."), []any{})),
+		opaque(compared(model.EqualSet, or(mutable("records", texts, "Values, as the type writes them."), []any{}))),
 		or(mutable("alias", model.FieldType{Kind: model.KindNested, Nested: aliasTarget, Nullable: true}, "What to answer with in place of values."), nil),
 	})
 	record.Rules = []model.Rule{

@@ -73,6 +73,12 @@ func compared(by model.Equality, f model.Field) model.Field {
 	return f
 }
 
+// opaque marks free text or a document, which may hold what not every reader of a plan should see.
+func opaque(f model.Field) model.Field {
+	f.Opaque = true
+	return f
+}
+
 // literal marks a field that no handle can fill.
 func literal(f model.Field) model.Field {
 	f.Literal = true

@@ -8,8 +8,8 @@ func identity() []*model.ResourceType {
 	role := resource("IamRole", "A role.", globalTagged(), []model.Field{
 		named(immutable("role_name", checked(text, atMost(64)), "Name.")),
 		compared(model.EqualSet, or(mutable("assumed_by", services, "The service, or services, that may assume the role."), nil)),
-		compared(model.EqualPolicy, or(mutable("assume_role_policy", nullableText, "The whole trust policy as JSON."), nil)),
-		or(mutable("description", text, "What the role is for."), ""),
+		opaque(compared(model.EqualPolicy, or(mutable("assume_role_policy", nullableText, "The whole trust policy as JSON."), nil))),
+		opaque(or(mutable("description", text, "What the role is for."), "")),
 		computed("arn", text, "ARN."),
 	})
 	role.Rules = []model.Rule{{
@@ -21,7 +21,7 @@ func identity() []*model.ResourceType {
 	policy := resource("IamPolicy", "A policy inside of a role.", global(), []model.Field{
 		immutable("role_arn", text, "ARN of the role."),
 		immutable("policy_name", text, "Name of the policy in the role."),
-		compared(model.EqualPolicy, mutable("statements", statements, "Statements, as allow() and deny() make them.")),
+		opaque(compared(model.EqualPolicy, mutable("statements", statements, "Statements, as allow() and deny() make them."))),
 	})
 	return []*model.ResourceType{role, by(policy, "role_arn", "policy_name")}
 }

@@ -18,7 +18,7 @@ func compute() []*model.ResourceType {
 		or(mutable("s3_object_version", nullableText, "Version of that object."), nil),
 		or(mutable("memory_size", integer, "Memory in MiB."), int64(128)),
 		or(mutable("timeout", integer, "Seconds that a call may take."), int64(3)),
-		compared(model.EqualMap, or(mutable("environment", textMap, "Environment variables."), map[string]any{})),
+		opaque(compared(model.EqualMap, or(mutable("environment", textMap, "Environment variables."), map[string]any{}))),
 		secret,
 		computed("arn", text, "ARN."),
 	})

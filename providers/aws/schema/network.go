@@ -18,7 +18,7 @@ func networks() []*model.ResourceType {
 	}))
 	group := identified("group_id", resource("SecurityGroup", "A security group and all its rules.", tagged(), []model.Field{
 		named(immutable("group_name", text, "Name.")),
-		or(immutable("description", text, "What the group is for."), "managed by atlantide"),
+		opaque(or(immutable("description", text, "What the group is for."), "managed by atlantide")),
 		immutable("vpc_id", text, "Virtual network."),
 		compared(model.EqualRules, or(mutable("ingress", listOf(nested(securityRule)), "What may come in."), []any{})),
 		compared(model.EqualRules, or(mutable("egress", listOf(nested(securityRule)), "What may go out."), []any{allowAllEgress()})),
@@ -42,7 +42,7 @@ var securityRule = &model.NestedType{
 		or(mutable("cidr_blocks", texts, "IPv4 peers."), []any{}),
 		or(mutable("ipv6_cidr_blocks", texts, "IPv6 peers."), []any{}),
 		or(mutable("source_security_group_id", nullableText, "Security group that is the peer."), nil),
-		or(mutable("description", text, "Written on each peer."), ""),
+		opaque(or(mutable("description", text, "Written on each peer."), "")),
 	},
 	Rules: []model.Rule{
 		{

@@ -24,7 +24,7 @@ func storage() []*model.ResourceType {
 
 	policy := resource("S3BucketPolicy", "The policy of a bucket; a bucket has one.", global(), []model.Field{
 		immutable("bucket", text, "Name of the bucket."),
-		compared(model.EqualPolicy, mutable("statements", statements, "Statements, as allow() and deny() make them.")),
+		opaque(compared(model.EqualPolicy, mutable("statements", statements, "Statements, as allow() and deny() make them."))),
 	})
 
 	folder := resource("S3Folder", "The files of a folder of the source tree, as objects.", regional(), []model.Field{

@@ -1,0 +1,95 @@
+package plan
+
+import (
+	"maps"
+
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+)
+
+// Disclosure says which values a published plan shows (operator.md 1.16). A value that is
+// withheld appears as the start of its digest, so that a change is still visible. Secrets and
+// what is derived from them never appear, not even as a digest.
+type Disclosure string
+
+const (
+	// DiscloseAll shows every field, input and output.
+	DiscloseAll Disclosure = "All"
+	// DisclosePrintable shows the fields that their type does not declare opaque. Inputs and
+	// outputs are withheld: they have no schema, and may repeat an opaque field.
+	DisclosePrintable Disclosure = "Printable"
+	// DiscloseNone shows no value. An unknown Disclosure means the same.
+	DiscloseNone Disclosure = "None"
+)
+
+// withholds reports whether some values that are no secrets are replaced by digests.
+func (d Disclosure) withholds() bool { return d != "" && d != DiscloseAll }
+
+// publicFields is Fields of a declared node, as far as d discloses them; "" withholds nothing.
+func (p *Plan) publicFields(c *Change, d Disclosure) (changes []FieldChange, omitted int) {
+	return p.fieldsInto(&places{tells: p.tellsSecret, public: d, schema: schemaOf(p.schemas, c.Desired.Type)}, c)
+}
+
+// conceals reports whether a published plan hides a whole field because a part of one side is
+// secret: the other side may hold the same secret as a literal, under any key or index.
+func (w *places) conceals(before, after side) bool {
+	return w.public != "" && (covert(before.value) || covert(after.value) || w.tells(before.value) || w.tells(after.value))
+}
+
+// opaque reports whether a digest stands for the whole value of a field. It does for a field
+// that the schema no longer declares.
+func (w *places) opaque(field string) bool {
+	if !w.public.withholds() {
+		return false
+	}
+	if w.public != DisclosePrintable || w.schema == nil {
+		return true
+	}
+	f := w.schema.Field(field)
+	return f == nil || f.Opaque
+}
+
+// masked is the value of a printable field with digests in place of its opaque members.
+func (w *places) masked(field string, v any) any {
+	if !w.public.withholds() || w.opaque(field) {
+		return v
+	}
+	return mask(&w.schema.Field(field).Type, v)
+}
+
+func mask(t *model.FieldType, v any) any {
+	if t.Elem == nil && t.Nested == nil {
+		return v
+	}
+	if value, ok := folded(v); ok {
+		v = value
+	}
+	if items, ok := v.([]any); ok && t.Elem != nil {
+		out := make([]any, len(items))
+		for i, item := range items {
+			out[i] = mask(t.Elem, item)
+		}
+		return out
+	}
+	members, ok := object(shownSide(v))
+	if !ok {
+		return v
+	}
+	out := maps.Clone(members)
+	if t.Nested == nil {
+		for key, value := range members {
+			out[key] = mask(t.Elem, value)
+		}
+		return out
+	}
+	for i := range t.Nested.Fields {
+		f := &t.Nested.Fields[i]
+		switch value := members[f.Name]; {
+		case blank(value):
+		case f.Opaque:
+			out[f.Name] = veiled(value)
+		default:
+			out[f.Name] = mask(&f.Type, value)
+		}
+	}
+	return out
+}
