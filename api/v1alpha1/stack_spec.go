@@ -85,7 +85,46 @@ type StackSpec struct {
 	// means Orphan.
 	// +optional
 	Deletion *StackDeletion `json:"deletion,omitempty"`
+
+	// PlanView says how plans are shown in the ConfigMap "<stack>-plan". Absent means that
+	// they are published there with their printable values.
+	// +optional
+	PlanView *StackPlanView `json:"planView,omitempty"`
 }
+
+// StackPlanView says what those who may read the namespace's ConfigMaps see of a plan.
+type StackPlanView struct {
+	// Publish is ConfigMap, or None to have no view. Absent means ConfigMap.
+	// +optional
+	Publish PlanViewTarget `json:"publish,omitempty"`
+
+	// Values says which values are shown; a digest stands for each of the others. Printable
+	// shows the fields that their type does not declare opaque, All every field, input and
+	// output, None no value. Secrets are never shown. Absent means Printable.
+	// +optional
+	Values PlanViewValues `json:"values,omitempty"`
+}
+
+// PlanViewTarget is where plans are published.
+// +kubebuilder:validation:Enum=ConfigMap;None
+type PlanViewTarget string
+
+// Where plans are published.
+const (
+	PublishConfigMap PlanViewTarget = "ConfigMap"
+	PublishNone      PlanViewTarget = "None"
+)
+
+// PlanViewValues says which values a plan view shows.
+// +kubebuilder:validation:Enum=Printable;All;None
+type PlanViewValues string
+
+// Which values a plan view shows.
+const (
+	ValuesPrintable PlanViewValues = "Printable"
+	ValuesAll       PlanViewValues = "All"
+	ValuesNone      PlanViewValues = "None"
+)
 
 // FailureMode says what becomes of what a failed run did.
 // +kubebuilder:validation:Enum=Rollback;Halt

@@ -142,6 +142,29 @@ spec:
                 maximum: 64
                 minimum: 1
                 type: integer
+              planView:
+                description: |-
+                  PlanView says how plans are shown in the ConfigMap "<stack>-plan". Absent means that
+                  they are published there with their printable values.
+                properties:
+                  publish:
+                    description: Publish is ConfigMap, or None to have no view. Absent
+                      means ConfigMap.
+                    enum:
+                    - ConfigMap
+                    - None
+                    type: string
+                  values:
+                    description: |-
+                      Values says which values are shown; a digest stands for each of the others. Printable
+                      shows the fields that their type does not declare opaque, All every field, input and
+                      output, None no value. Secrets are never shown. Absent means Printable.
+                    enum:
+                    - Printable
+                    - All
+                    - None
+                    type: string
+                type: object
               retryInterval:
                 description: |-
                   RetryInterval is the time after which a failed run is tried again, at least 5s.

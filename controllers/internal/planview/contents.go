@@ -1,128 +1,134 @@
 package planview
 
 import (
+	"fmt"
 	"maps"
 	"slices"
-	"sort"
 
-	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// contents are the data of a view, each within its share. Text and payload name the
+// Shares, in bytes, of the 512 KiB that one ConfigMap of a view may take (operator.md 1.16).
+const (
+	maxText    = 176 << 10
+	maxPayload = 176 << 10
+	maxRun     = 96 << 10
+	// trailerBytes of each share are kept for the digest, the counts and the next page's name.
+	trailerBytes = 512
+)
+
+// contents are the data of each page of a Stack's view. Every text and payload names the
 // digest, so that what was read ties to what is approved.
-func contents(v View) (map[string]string, error) {
-	document := v.Plan.Overview(plan.DisclosePrintable)
-	changes := []any{}
-	for _, c := range v.Plan.ByRisk() {
-		changes = append(changes, c.Payload())
+func contents(stack string, v View, values plan.Disclosure) ([]map[string]string, error) {
+	if v.Plan == nil {
+		return []map[string]string{{
+			KeyText:    "No plan: the current configuration could not be planned. The Stack's Ready condition says why.\n",
+			KeyPayload: `{"digest":null}`,
+		}}, nil
 	}
-	document["changes"] = changes
-	document["digest"] = v.Digest
-	payload, err := fit(document, "changes", maxPayload)
+	texts := v.Plan.TextPages(plan.TextOptions{Public: values, MaxBytes: maxText - trailerBytes})
+	payloads, err := payloadPages(stack, v, values)
 	if err != nil {
 		return nil, err
 	}
-	last := "\nDigest: " + v.Digest + "\n"
-	text := v.Plan.TextWith(plan.TextOptions{Public: plan.DisclosePrintable, MaxBytes: maxText - len(last)})
-	data := map[string]string{KeyText: text + last, KeyPayload: payload}
+	pages := make([]map[string]string, max(len(texts), len(payloads)))
+	for i := range pages {
+		pages[i] = map[string]string{}
+	}
+	for i, text := range texts {
+		if i+1 < len(texts) {
+			text += fmt.Sprintf("\nPage %d of %d: more destructive changes follow in ConfigMap %s\n", i+1, len(texts), pageName(stack, i+1))
+		}
+		pages[i][KeyText] = text + "\nDigest: " + v.Digest + "\n"
+	}
+	for i, payload := range payloads {
+		pages[i][KeyPayload] = payload
+	}
 	if v.Report != nil || v.Failed != "" {
-		if data[KeyRun], err = fit(runDocument(v), "nodes", maxRun); err != nil {
+		pages[0][KeyRun], err = runDocument(v)
+	}
+	return pages, err
+}
+
+// payloadPages are plan.json and its continuations. The first holds as many changes as fit, the
+// riskiest first; the others name the destructive changes that are left.
+func payloadPages(stack string, v View, values plan.Disclosure) ([]string, error) {
+	document, err := overview(v.Plan, values)
+	if err != nil {
+		return nil, err
+	}
+	var pages []string
+	changes, item := v.Plan.ByRisk(), (*plan.Change).Payload
+	for {
+		document["digest"] = v.Digest
+		n, err := fill(document, "changes", changes, item, maxPayload)
+		if err != nil {
 			return nil, err
 		}
+		changes = slices.DeleteFunc(changes[n:], func(c *plan.Change) bool { return !c.Destructive() })
+		if len(changes) > 0 {
+			document["continued_in"] = pageName(stack, len(pages)+1)
+		}
+		page, err := encode(document)
+		if pages = append(pages, page); err != nil || len(changes) == 0 {
+			return pages, err
+		}
+		document, item = map[string]any{}, nameAndAction
 	}
-	return data, nil
 }
 
-// fit encodes a document, with as many items of its list as there is room for and the
-// number of those left out.
-func fit(document map[string]any, list string, limit int) (string, error) {
-	items, _ := document[list].([]any)
-	encode := func(n int) (string, error) {
-		d := maps.Clone(document)
-		d[list] = items[:n]
-		if n < len(items) {
-			d["omitted"] = int64(len(items) - n)
-		}
-		text, err := model.EncodeJSON(d)
-		return string(safetext.JSON(text)), err
-	}
-	text, err := encode(len(items))
-	if err != nil || len(text) <= limit {
-		return text, err
-	}
-	n := sort.Search(len(items), func(n int) bool {
-		text, e := encode(n + 1)
-		return e != nil || len(text) > limit
-	})
-	if text, err = encode(n); err != nil || len(text) <= limit {
-		return text, err
-	}
-	// Even without a single item it is too large: the summary is what is left.
-	rest := map[string]any{"omitted": int64(len(items))}
-	for _, key := range []string{"summary", "digest"} {
-		if value, ok := document[key]; ok {
-			rest[key] = value
-		}
-	}
-	encoded, err := model.EncodeJSON(rest)
-	return string(safetext.JSON(encoded)), err
+func nameAndAction(c *plan.Change) map[string]any {
+	return map[string]any{"node_id": c.NodeID, "action": string(c.Action)}
 }
 
-// runDocument is what a run did, node by node, in the order of ids.
-func runDocument(v View) map[string]any {
-	results := map[string]map[string]any{}
-	if v.Report != nil {
-		results = nodeResults(v.Report)
-	}
-	planned := map[string]plan.Action{}
-	for i := range v.Plan.Changes {
-		planned[v.Plan.Changes[i].NodeID] = v.Plan.Changes[i].Action
-	}
-	nodes := []any{}
-	for _, id := range slices.Sorted(maps.Keys(results)) {
-		result := results[id]
-		if p := planned[id]; p != "" && string(p) != result["action"] {
-			result["planned"] = string(p)
+// overview is the plan's payload without its changes. A key whose value is so large that it
+// would push changes out is dropped, and listed in "omitted_keys".
+func overview(p *plan.Plan, values plan.Disclosure) (map[string]any, error) {
+	const maxValue = maxPayload / 10
+	document := p.Overview(values)
+	var dropped []any
+	for _, key := range slices.Sorted(maps.Keys(document)) {
+		text, err := encode(document[key])
+		if err != nil {
+			return nil, err
 		}
-		nodes = append(nodes, result)
+		if len(text) > maxValue {
+			delete(document, key)
+			dropped = append(dropped, key)
+		}
 	}
-	document := map[string]any{"digest": v.Digest, "ok": v.Failed == "", "nodes": nodes}
-	if v.Failed != "" {
-		document["error"] = v.Failed
+	if dropped != nil {
+		document["omitted_keys"] = dropped
 	}
-	return document
+	return document, nil
 }
 
-func nodeResults(report *apply.Report) map[string]map[string]any {
-	results := map[string]map[string]any{}
-	for _, part := range []struct {
-		ids    []string
-		action plan.Action
-	}{
-		{report.Noop, plan.Noop}, {report.Created, plan.Create}, {report.Updated, plan.Update},
-		{report.Replaced, plan.Replace}, {report.Deleted, plan.Delete},
-	} {
-		for _, id := range part.ids {
-			results[id] = map[string]any{"node_id": id, "action": string(part.action)}
-		}
+// fill sets document[key] to as many of the first items as fit in limit bytes, one at least, and
+// returns their number. The others are counted in "omitted".
+func fill[T any](document map[string]any, key string, items []T, render func(T) map[string]any, limit int) (int, error) {
+	text, err := encode(document)
+	if err != nil {
+		return 0, err
 	}
-	for _, id := range report.StateOnly {
-		if results[id] != nil {
-			results[id]["state_only"] = true
+	room, list := limit-trailerBytes-len(text), []any{}
+	for _, item := range items {
+		entry := render(item)
+		if text, err = encode(entry); err != nil {
+			return 0, err
 		}
-	}
-	for id, taken := range report.Downgraded {
-		if results[id] != nil {
-			results[id]["downgraded"] = taken
+		if room -= len(text) + len(","); room < 0 && len(list) > 0 {
+			document["omitted"] = int64(len(items) - len(list))
+			break
 		}
+		list = append(list, entry)
 	}
-	for id, reason := range report.PutOff {
-		if results[id] != nil {
-			results[id]["put_off"] = reason
-		}
-	}
-	return results
+	document[key] = list
+	return len(list), nil
+}
+
+func encode(v any) (string, error) {
+	text, err := model.EncodeJSON(v)
+	return string(safetext.JSON(text)), err
 }

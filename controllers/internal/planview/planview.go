@@ -1,22 +1,22 @@
-// Package planview owns the ConfigMap that shows a Stack's current plan and its last
-// run to people (operator.md 1.11): what it is called, what is in it and how large it
-// may get.
+// Package planview owns the ConfigMaps that show a Stack's current plan and its last
+// run to people (operator.md 1.11): what they are called, what is in them, how large they
+// may get, and whether somebody changed them.
 //
 // It must never decide about a plan; the record in the state store is the original.
 package planview
 
 import (
+	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"maps"
-	"strings"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
@@ -25,6 +25,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
+// +kubebuilder:rbac:groups="",resources=configmaps,verbs=get;list;watch;create;patch;delete
+
 // Keys of the ConfigMap.
 const (
 	KeyText    = "plan.txt"
@@ -32,89 +34,145 @@ const (
 	KeyRun     = "run.json"
 )
 
-// Shares of the 512 KiB that a view may take in all.
-const (
-	maxText    = 192 << 10
-	maxPayload = 192 << 10
-	maxRun     = 128 << 10
-)
-
 // View is a plan and, once it ran, what its run did.
 type View struct {
 	Digest string
-	Plan   *plan.Plan
-	Report *apply.Report // nil before the run
-	Failed string        // why the run failed; "" when it did not
+	Plan   *plan.Plan // nil: there is none, and a view that exists is to say so
+	// Waiting: people are asked to read the plan, so that changes to its view are watched for.
+	Waiting     bool
+	Report      *apply.Report // nil before the run
+	Failed      string        // why the run failed; "" when it did not
+	FailedNodes []string
 }
 
-// Publisher writes views.
+// Publisher writes views. It is safe for concurrent use on different Stacks.
 type Publisher struct {
-	Client client.Writer
+	Client client.Client // reads the metadata of ConfigMaps from a cache
 	Live   client.Reader
+
+	mu      sync.Mutex
+	waiting map[client.ObjectKey]watched // by the first page
 }
 
 // ErrForeign is the cause of an error about a ConfigMap that has a view's name and is
 // not ours: only a person can make room for the view.
 var ErrForeign = errors.New("not the operator's")
 
-// Publish writes the view of a Stack; nothing is written where nothing differs. What
-// the last run did stays beside a later plan until the next run. A ConfigMap of that
-// name that the operator did not make for this Stack is left alone: ErrForeign.
+// Enabled reports whether a Stack has its plans published.
+func Enabled(stack *v1alpha1.Stack) bool {
+	return stack.Spec.PlanView == nil || stack.Spec.PlanView.Publish != v1alpha1.PublishNone
+}
+
+func disclosure(stack *v1alpha1.Stack) plan.Disclosure {
+	if view := stack.Spec.PlanView; view != nil && view.Values != "" {
+		return plan.Disclosure(view.Values)
+	}
+	return plan.DisclosePrintable
+}
+
+// Publish writes the view of a Stack and deletes the pages that it no longer needs; nothing is
+// written where nothing differs. What the last run did stays beside a later plan until the next
+// run. Publishing stops at a ConfigMap that the operator did not make for this Stack: ErrForeign.
 func (p *Publisher) Publish(ctx context.Context, stack *v1alpha1.Stack, view View) error {
-	data, err := contents(view)
+	p.Forget(client.ObjectKeyFromObject(stack))
+	if !Enabled(stack) {
+		return p.prune(ctx, stack, nil)
+	}
+	pages, err := contents(stack.Name, view, disclosure(stack))
 	if err != nil {
 		return err
 	}
-	want := object(stack, data)
-	have := &corev1.ConfigMap{}
-	err = p.Live.Get(ctx, client.ObjectKeyFromObject(want), have)
-	switch {
-	case apierrors.IsNotFound(err):
-		return p.Client.Create(ctx, want)
-	case err != nil:
+	shows := string(disclosure(stack))
+	if view.Plan == nil {
+		shows = showsNoPlan
+	}
+	if view.Waiting {
+		p.watch(stack, nil) // before the first write, so that no edit goes unnoticed
+	}
+	versions := map[string]string{}
+	for i := 0; i < len(pages) && err == nil; i++ {
+		name := pageName(stack.Name, i)
+		versions[name], err = p.write(ctx, page{stack: stack, name: name, shows: shows, data: pages[i]})
+	}
+	if err != nil && !errors.Is(err, ErrForeign) {
 		return err
-	case !metav1.IsControlledBy(have, stack):
-		return &model.Error{Kind: model.AtlantideError, Class: model.ClassUser, Cause: ErrForeign, Message: fmt.Sprintf(
-			"ConfigMap '%s' exists and is not the plan view of Stack '%s'; rename or remove it to see the next plan there", want.Name, stack.Name)}
 	}
-	if run, ok := have.Data[KeyRun]; ok && want.Data[KeyRun] == "" && len(run) <= maxRun {
-		want.Data[KeyRun] = run
+	if view.Waiting {
+		p.watch(stack, versions)
 	}
-	if maps.Equal(have.Data, want.Data) {
-		return nil
-	}
-	next := have.DeepCopy()
-	next.Data, next.BinaryData = want.Data, nil
-	return p.Client.Patch(ctx, next, client.MergeFrom(have))
+	return cmp.Or(p.prune(ctx, stack, versions), err)
 }
 
-// Name of the ConfigMap of a Stack, at most 63 characters.
-func Name(stack string) string { return bounded(stack, "-plan") }
-
-// bounded is name and suffix, with a hash in place of the tail of a long name.
-func bounded(name, suffix string) string {
-	const most = 63
-	if len(name)+len(suffix) <= most {
-		return name + suffix
+// write brings one ConfigMap to what it should be. It returns its resourceVersion, also beside
+// ErrForeign.
+func (p *Publisher) write(ctx context.Context, want page) (string, error) {
+	have := &corev1.ConfigMap{}
+	err := p.Live.Get(ctx, client.ObjectKey{Namespace: want.stack.Namespace, Name: want.name}, have)
+	switch {
+	case client.IgnoreNotFound(err) != nil:
+		return "", err
+	case want.shows == showsNoPlan && !belongsTo(have, want.stack):
+		return "", nil // no earlier plan is shown
+	case apierrors.IsNotFound(err):
+		return p.create(ctx, want)
+	case !belongsTo(have, want.stack):
+		return have.ResourceVersion, &model.Error{Kind: model.AtlantideError, Class: model.ClassUser, Cause: ErrForeign, Message: fmt.Sprintf(
+			"ConfigMap '%s' exists and is not the plan view of Stack '%s'; rename or remove it to see the plan there", want.name, want.stack.Name)}
 	}
-	sum := sha256.Sum256([]byte(name))
-	tail := "-" + hex.EncodeToString(sum[:6]) + suffix
-	return strings.TrimRight(name[:most-len(tail)], "-.") + tail
+	if run, ok := have.Data[KeyRun]; ok && want.data[KeyRun] == "" && len(run) <= maxRun {
+		want.data[KeyRun] = run
+	}
+	next := want.over(have)
+	switch {
+	case equality.Semantic.DeepEqual(have, next):
+		return have.ResourceVersion, nil
+	case ptr.Deref(have.Immutable, false):
+		if err := p.delete(ctx, have); err != nil {
+			return "", err
+		}
+		return p.create(ctx, want)
+	}
+	err = p.Client.Patch(ctx, next, client.MergeFromWithOptions(have, client.MergeFromWithOptimisticLock{}))
+	return next.ResourceVersion, err
 }
 
-func object(stack *v1alpha1.Stack, data map[string]string) *corev1.ConfigMap {
-	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: stack.Namespace,
-			Name:      Name(stack.Name),
-			Labels: map[string]string{
-				v1alpha1.LabelPartOf: v1alpha1.LabelPartOfValue,
-				v1alpha1.LabelStack:  bounded(stack.Name, ""),
-			},
-			OwnerReferences: []metav1.OwnerReference{
-				*metav1.NewControllerRef(stack, v1alpha1.GroupVersion.WithKind("Stack")),
-			},
-		},
-		Data: data,
+func (p *Publisher) create(ctx context.Context, want page) (string, error) {
+	cm := want.over(&corev1.ConfigMap{})
+	err := p.Client.Create(ctx, cm)
+	return cm.ResourceVersion, err
+}
+
+// delete removes the very ConfigMap that was read, never a later one of its name.
+func (p *Publisher) delete(ctx context.Context, cm *corev1.ConfigMap) error {
+	return client.IgnoreNotFound(p.Client.Delete(ctx, cm, client.Preconditions{UID: &cm.UID}))
+}
+
+// prune deletes the pages of a Stack's view whose names are no keys of keep.
+func (p *Publisher) prune(ctx context.Context, stack *v1alpha1.Stack, keep map[string]string) error {
+	list := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMapList"}}
+	err := p.Client.List(ctx, list, client.InNamespace(stack.Namespace), client.MatchingLabels{v1alpha1.LabelStack: bounded(stack.Name, "")})
+	if err != nil {
+		return err
 	}
+	for i := range list.Items {
+		cm := &list.Items[i]
+		if _, kept := keep[cm.Name]; kept || firstPage(cm.Name) != Name(stack.Name) || !belongsTo(cm, stack) {
+			continue
+		}
+		if err := p.delete(ctx, &corev1.ConfigMap{ObjectMeta: cm.ObjectMeta}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Outdated reports whether the view of a Stack with nothing to do has to be published again: it
+// was written under another spec.planView, or says that there is no plan. In doubt it has.
+func (p *Publisher) Outdated(ctx context.Context, stack *v1alpha1.Stack) bool {
+	cm := metadata()
+	if err := p.Live.Get(ctx, keyOf(client.ObjectKeyFromObject(stack)), cm); err != nil {
+		return !apierrors.IsNotFound(err)
+	}
+	shows := cmp.Or(cm.Annotations[annotationShows], string(plan.DisclosePrintable))
+	return belongsTo(cm, stack) && (!Enabled(stack) || shows != string(disclosure(stack)))
 }

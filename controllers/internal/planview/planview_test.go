@@ -19,6 +19,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -36,6 +37,14 @@ func creates(n int) *plan.Plan {
 		p.Changes = append(p.Changes, plan.Change{NodeID: id, Action: plan.Create, Desired: &ir.Node{ID: id, Type: "local.File"}})
 	}
 	return p
+}
+
+func firstContents(v View) (map[string]string, error) {
+	pages, err := contents("greeting", v, plan.DiscloseAll)
+	if err != nil {
+		return nil, err
+	}
+	return pages[0], nil
 }
 
 func newClient(t *testing.T, objects ...client.Object) client.WithWatch {
@@ -100,7 +109,7 @@ func TestRunShowsWhatWasPutOff(t *testing.T) {
 	p.Changes[0].Action = plan.Update
 	report := apply.NewReport()
 	report.Noop, report.PutOff[id] = []string{id}, "plan again"
-	data, err := contents(View{Digest: "sha256:d", Plan: p, Report: report})
+	data, err := firstContents(View{Digest: "sha256:d", Plan: p, Report: report})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -110,13 +119,25 @@ func TestRunShowsWhatWasPutOff(t *testing.T) {
 	}
 }
 
+func TestRunShowsFailuresFirst(t *testing.T) {
+	failure := &model.Error{NodeID: "z", AlsoFailed: []*model.Error{{NodeID: "y"}, {Kind: model.RollbackError, NodeID: "c"}}}
+	got, err := runDocument(View{Plan: creates(0), Failed: "it broke", FailedNodes: FailedNodes(failure), Report: &apply.Report{
+		Noop: []string{"a"}, Created: []string{"b", "c"}, RolledBack: []string{"c", "b"}, RollbackFailed: map[string]string{"c": "busy"},
+	}})
+	want := `[{"action":"failed","node_id":"y"},{"action":"failed","node_id":"z"},{"action":"rollback_failed","node_id":"c"},` +
+		`{"action":"rolled_back","node_id":"b"},{"action":"noop","node_id":"a"}]`
+	if err != nil || !strings.Contains(got, want) {
+		t.Errorf("%s (%v)", got, err)
+	}
+}
+
 // What was read ties to what is approved: the digest is the last line, and a key.
 func TestContentsNameTheDigest(t *testing.T) {
 	const digest = "sha256:d1"
 	big := creates(3)
 	big.Compilation.Inputs = map[string]any{strings.Repeat("x", maxPayload): ""}
-	for reason, p := range map[string]*plan.Plan{"whole": creates(2), "nothing to do": creates(0), "cut": creates(20_000), "summary alone": big} {
-		data, err := contents(View{Digest: digest, Plan: p})
+	for reason, p := range map[string]*plan.Plan{"whole": creates(2), "nothing to do": creates(0), "cut": creates(20_000), "large inputs": big} {
+		data, err := firstContents(View{Digest: digest, Plan: p})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -150,7 +171,7 @@ func TestContentsAreBounded(t *testing.T) {
 	for i := range p.Changes {
 		report.Created = append(report.Created, p.Changes[i].NodeID)
 	}
-	data, err := contents(View{Digest: "sha256:d", Plan: p, Report: report})
+	data, err := firstContents(View{Digest: "sha256:d", Plan: p, Report: report})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -172,11 +193,11 @@ func TestContentsAreBounded(t *testing.T) {
 	}
 }
 
-func TestPayloadTooLargeWithoutChanges(t *testing.T) {
+func TestLargeInputsPushNoChangeOut(t *testing.T) {
 	p := creates(3)
 	p.Compilation.Inputs = map[string]any{strings.Repeat("x", maxPayload): ""}
-	data, err := contents(View{Plan: p})
-	if err != nil || len(data[KeyPayload]) > maxPayload || !strings.Contains(data[KeyPayload], `"omitted":3`) {
+	data, err := firstContents(View{Plan: p})
+	if err != nil || len(data[KeyPayload]) > maxPayload || strings.Count(data[KeyPayload], "node_id") != 3 || !strings.Contains(data[KeyPayload], `"omitted_keys":["inputs"]`) {
 		t.Errorf("%d bytes, %v", len(data[KeyPayload]), err)
 	}
 }
@@ -211,7 +232,7 @@ func FuzzContents(f *testing.F) {
 		p.Violations = []plan.Violation{{Policy: text, Level: plan.LevelMandatory, Message: text}}
 		report := apply.NewReport()
 		report.Created = []string{text}
-		data, err := contents(View{Digest: "sha256:1", Plan: p, Report: report, Failed: text})
+		data, err := firstContents(View{Digest: "sha256:1", Plan: p, Report: report, Failed: text})
 		if err != nil {
 			t.Fatal(err)
 		}
