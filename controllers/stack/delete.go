@@ -88,9 +88,8 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 	if err != nil {
 		return refused(err, stageDestroy)
 	}
-	pl := &planned{current: current, plan: plan, head: state.Head{
-		UID: string(sc.stack.UID), Generation: sc.stack.Generation, SourceKind: "deletion", Revision: "state",
-	}}
+	pl := &planned{current: current, plan: plan}
+	sc.fingerprint.SourceKind, sc.fingerprint.Revision = "deletion", "state"
 	if err := r.echoUsed(ctx, sc); err != nil {
 		return notWritten(err, stageDestroy)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planstore"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -27,15 +27,16 @@ func (r *Reconciler) checkHead(ctx context.Context, n *run) error {
 	if why := headChange(n, live); why != "" {
 		return staleHead(why)
 	}
-	if n.operation == operationDestroy || live.Spec.Source.ConfigMapRef == nil {
-		return nil // the generation stands for the source
+	if n.operation == operationDestroy {
+		return nil // it is planned from state alone
 	}
-	from, err := source.Resolve(ctx, r.Live, live)
+	was := version.Of(n.record)
+	now, err := r.reread(ctx, live, was, fromServer)
 	if err != nil {
 		return err
 	}
-	if from.Digest != n.record.Head.Revision {
-		return staleHead("ConfigMap '" + live.Spec.Source.ConfigMapRef.Name + "' was changed")
+	if why := was.Change(now); why != "" {
+		return staleHead(why)
 	}
 	return nil
 }
@@ -43,14 +44,12 @@ func (r *Reconciler) checkHead(ctx context.Context, n *run) error {
 // headChange says what of a Stack is not as the plan was made from, "" if all is.
 func headChange(n *run, live *v1alpha1.Stack) string {
 	deleting := n.operation == operationDestroy
-	head := n.record.Head
-	switch {
-	case head.UID == "" || string(live.UID) != head.UID:
-		return "the Stack was deleted and made again"
+	was := version.Of(n.record)
+	switch change := was.Change(withStack(was, live)); {
 	case live.DeletionTimestamp.IsZero() == deleting:
 		return "the Stack was deleted"
-	case live.Generation != head.Generation:
-		return "the Stack was changed"
+	case change != "":
+		return change
 	case live.Spec.Suspend:
 		return "the Stack was suspended"
 	case n.verdict == verdictApproved && approvalOf(live) != n.record.ChangesetDigest:

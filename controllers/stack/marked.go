@@ -7,7 +7,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
@@ -20,16 +19,7 @@ func (r *Reconciler) stillSteady(ctx context.Context, sc *scope) (outcome, bool)
 	if !r.memory.meet(sc.key()) || !sc.saidSteady() {
 		return outcome{}, false
 	}
-	// The version comes before the content, as in plan.
-	version, err := r.sourceVersion(ctx, sc.stack)
-	if err != nil {
-		return outcome{}, false
-	}
-	from, err := source.Resolve(ctx, r.Live, sc.stack)
-	if err != nil {
-		return outcome{}, false
-	}
-	c, err := r.compile(ctx, sc, from)
+	c, err := r.resolve(ctx, sc)
 	if waits(err) {
 		return refused(err, stagePlan), true
 	}
@@ -38,7 +28,7 @@ func (r *Reconciler) stillSteady(ctx context.Context, sc *scope) (outcome, bool)
 	}
 	// The artifact with its revision, and the generation, are the head that was planned and
 	// recorded before status said so.
-	if len(sc.warnings) > 0 || artifactOf(headOf(sc.stack, from, c)) != *sc.stack.Status.Artifact {
+	if len(sc.warnings) > 0 || artifactOf(sc.fingerprint.Head) != *sc.stack.Status.Artifact {
 		return outcome{}, false
 	}
 	serial, unchanged, err := r.Engine.Unchanged(ctx, engine.UnchangedRequest{
@@ -47,7 +37,7 @@ func (r *Reconciler) stillSteady(ctx context.Context, sc *scope) (outcome, bool)
 	if err != nil || !unchanged || serial != sc.stack.Status.State.Serial {
 		return outcome{}, false
 	}
-	sc.fingerprint.sourceVersion, sc.fingerprint.serial = version, serial
+	sc.fingerprint.Serial = serial
 	return steady(sc.stack.Status.State.Resources, nil), true
 }
 

@@ -3,13 +3,13 @@ package stack
 import (
 	"crypto/sha256"
 	"encoding/json"
-	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/observation"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/version"
 )
 
 // memory remembers, per Stack, what its last conclusive reconcile saw, so that an
@@ -34,14 +34,8 @@ type answers struct {
 // fingerprint is everything that a reconcile depends on, and how it ended. Equal
 // fingerprints mean equal outcomes.
 type fingerprint struct {
-	uid           types.UID
-	generation    int64
-	sourceVersion string // of the ConfigMap; "" for inline
-	serial        int64
-	approval      string // the annotation, as a token
-	// due is when a Stack that reads secrets is planned again although nothing else moved:
-	// nothing tells of a Secret that changed. Zero = never.
-	due       time.Time
+	version.Vector
+	approval  string // the annotation, as a token
 	concluded conclusion
 	status    [sha256.Size]byte // what was written; anything else is to be mended
 }

@@ -7,10 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
@@ -30,8 +27,7 @@ import (
 // planned is a plan and all that it was made from.
 type planned struct {
 	current     *state.PlanRecord // what was recorded before anything else was read
-	head        state.Head
-	compilation *ir.Compilation // nil for a destroy
+	compilation *ir.Compilation   // nil for a destroy
 	plan        *plan.Plan
 }
 
@@ -46,24 +42,15 @@ func (pl *planned) takePlan() *plan.Plan {
 // plan compiles and plans. Nothing is written and nothing is locked.
 func (r *Reconciler) plan(ctx context.Context, sc *scope) (*planned, error) {
 	var err error
-	// The version comes before the content: a change in between is seen next time.
-	if sc.fingerprint.sourceVersion, err = r.sourceVersion(ctx, sc.stack); err != nil {
-		return nil, err
-	}
 	pl := &planned{}
 	if pl.current, err = r.Store.Plans().Current(ctx, sc.partition()); err != nil {
 		return nil, err
 	}
 	sc.used = usedUnder(pl.current, sc.approval)
-	from, err := source.Resolve(ctx, r.Live, sc.stack)
-	if err != nil {
+	if pl.compilation, err = r.resolve(ctx, sc); err != nil {
 		return nil, err
 	}
-	if pl.compilation, err = r.compile(ctx, sc, from); err != nil {
-		return nil, err
-	}
-	pl.head = headOf(sc.stack, from, pl.compilation)
-	sc.found.artifact = new(artifactOf(pl.head))
+	sc.found.artifact = new(artifactOf(sc.fingerprint.Head))
 	snapshot, err := r.load(ctx, sc)
 	if err != nil {
 		return nil, err
@@ -83,7 +70,7 @@ func (r *Reconciler) plan(ctx context.Context, sc *scope) (*planned, error) {
 	}
 	pl.plan, err = r.planOf(ctx, sc, pl.compilation, snapshot)
 	if sc.session.Asked() {
-		sc.fingerprint.due = r.Now().Add(secretsAge(&sc.stack.Spec))
+		sc.fingerprint.Due.Secrets = r.Now().Add(secretsAge(&sc.stack.Spec))
 	}
 	if err != nil {
 		return nil, err
@@ -107,7 +94,7 @@ const maxNodes = 25_000
 // compile compiles a source, once as long as all that it depends on stays the same and what
 // it came to is remembered. The error of a configuration that cannot be compiled is as good
 // as a compilation: evaluating it again comes to the same.
-func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Source) (*ir.Compilation, error) {
+func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) (*ir.Compilation, error) {
 	if sc.compiled != nil && sc.compiled.revision == from.Digest {
 		return sc.compiled.compilation, sc.compiled.err
 	}
@@ -148,7 +135,7 @@ func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Source
 // evaluate compiles a source when it is the turn of its namespace, with little memory first,
 // and with twice as much whenever memory was what ended it: the language is pure, and most
 // configurations need little. The process takes twice what an evaluation may.
-func (r *Reconciler) evaluate(ctx context.Context, sc *scope, from *source.Source, inputs map[string]any) (*ir.Compilation, error) {
+func (r *Reconciler) evaluate(ctx context.Context, sc *scope, from *source.Tree, inputs map[string]any) (*ir.Compilation, error) {
 	leave, err := r.evaluations.Enter(ctx, sc.stack.Namespace)
 	if err != nil {
 		return nil, model.Errorf(model.AtlantideError, model.ClassTransient, "the evaluation was not begun: %w", err)
@@ -196,7 +183,7 @@ func (sc *scope) warn(p *plan.Plan) {
 
 // observe takes the counts of a snapshot over.
 func (sc *scope) observe(snapshot *state.Snapshot) {
-	sc.fingerprint.serial = snapshot.Serial
+	sc.fingerprint.Serial = snapshot.Serial
 	sc.loaded = true
 	resources := int32(min(len(snapshot.Rows)+len(snapshot.Pending), 1<<30))
 	sc.found.state = &v1alpha1.StackState{Serial: snapshot.Serial, Resources: resources}
@@ -215,7 +202,7 @@ func (r *Reconciler) planFailed(sc *scope, err error) outcome {
 // record writes the plan down and returns what is recorded; a plan that is recorded
 // already costs no write.
 func (r *Reconciler) record(ctx context.Context, sc *scope, pl *planned) (*state.PlanRecord, error) {
-	record, err := planstore.Record(pl.plan, pl.head, pl.current, "reconcile of generation "+strconv.FormatInt(sc.stack.Generation, 10))
+	record, err := planstore.Record(pl.plan, sc.fingerprint.Vector, pl.current, "reconcile of generation "+strconv.FormatInt(sc.stack.Generation, 10))
 	if err != nil {
 		return nil, err
 	}
@@ -356,35 +343,4 @@ func appliedStatus(record *state.PlanRecord, at metav1.Time, serial int64) *v1al
 
 func artifactOf(head state.Head) v1alpha1.StackArtifact {
 	return v1alpha1.StackArtifact{IRDigest: head.ArtifactDigest, Short: short(head.ArtifactDigest), Revision: head.Revision}
-}
-
-// headOf is the identity that a plan is made from (AP-1).
-func headOf(stack *v1alpha1.Stack, from *source.Source, c *ir.Compilation) state.Head {
-	head := state.Head{
-		UID: string(stack.UID), Generation: stack.Generation, Revision: from.Digest,
-		ArtifactDigest: digestPrefix + c.Hash, SourceKind: "inline", SourceRef: from.Entrypoint,
-	}
-	if ref := stack.Spec.Source.ConfigMapRef; ref != nil {
-		head.SourceKind, head.SourceRef = "configMap", ref.Name+"/"+ref.Entrypoint
-	}
-	return head
-}
-
-// sourceVersion changes whenever the source may have changed without the Stack: it is
-// the version of the ConfigMap in the cache, "" for a source within the Stack.
-func (r *Reconciler) sourceVersion(ctx context.Context, stack *v1alpha1.Stack) (string, error) {
-	ref := stack.Spec.Source.ConfigMapRef
-	if ref == nil {
-		return "", nil
-	}
-	cm := &metav1.PartialObjectMetadata{}
-	cm.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("ConfigMap"))
-	err := r.Client.Get(ctx, types.NamespacedName{Namespace: stack.Namespace, Name: ref.Name}, cm)
-	if apierrors.IsNotFound(err) {
-		return "missing", nil
-	}
-	if err != nil {
-		return "", model.Errorf(model.AtlantideError, model.ClassTransient, "cannot read ConfigMap '%s': %w", ref.Name, err)
-	}
-	return string(cm.UID) + "/" + cm.ResourceVersion, nil
 }

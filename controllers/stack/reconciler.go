@@ -26,6 +26,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/secrets"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/statuswriter"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
@@ -199,7 +200,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	}
 	token := approvalToken(approvalOf(stack))
 	sc := &scope{stack: stack, was: stack.Status, approval: token, fingerprint: fingerprint{
-		uid: stack.UID, generation: stack.Generation, approval: token,
+		Vector: withStack(version.Vector{}, stack), approval: token,
 	}}
 	defer func() { sc.room.leave() }()
 	return r.finish(ctx, sc, r.steps(ctx, sc))
@@ -335,29 +336,26 @@ func (sc *scope) fingerprintOf(c conclusion) fingerprint {
 func (r *Reconciler) unchanged(ctx context.Context, sc *scope) (outcome, bool) {
 	seen, ok := r.memory.seen.Get(sc.key())
 	switch {
-	case !ok, seen.uid != sc.stack.UID, seen.concluded == concludedSuspended,
-		seen.generation != sc.stack.Generation, seen.generation != sc.stack.Status.ObservedGeneration,
-		seen.approval != sc.approval:
+	case !ok, seen.concluded == concludedSuspended, seen.Generation != sc.stack.Status.ObservedGeneration, seen.approval != sc.approval:
 		return outcome{}, false
-	case sc.found.request != sc.stack.Status.LastHandledReconcileAt && (seen.concluded.stalled() || !seen.due.IsZero()):
+	case sc.found.request != sc.stack.Status.LastHandledReconcileAt && (seen.concluded.stalled() || !seen.Due.IsZero()):
 		return outcome{}, false
-	case !seen.due.IsZero() && !r.Now().Before(seen.due):
-		return outcome{}, false // its secrets are looked at again
+	case seen.Due.Passed(r.Now()):
+		return outcome{}, false
 	case seen.status != statusHash(&sc.stack.Status): // somebody else wrote it
 		return outcome{}, false
 	}
-	version, err := r.sourceVersion(ctx, sc.stack)
-	if err != nil || version != seen.sourceVersion {
+	now, err := r.reread(ctx, sc.stack, seen.Vector, fromCache)
+	if err != nil {
 		return outcome{}, false
 	}
-	if seen.concluded.readsState() {
-		serial, err := r.Store.Serial(ctx, sc.partition())
-		if err != nil {
+	if seen.Change(now) == "" && seen.concluded.readsState() {
+		if now.Serial, err = r.Store.Serial(ctx, sc.partition()); err != nil {
 			return refused(err, stagePlan), true
 		}
-		if serial != seen.serial {
-			return outcome{}, false
-		}
+	}
+	if seen.Change(now) != "" {
+		return outcome{}, false
 	}
 	sc.fingerprint = seen
 	o := outcome{label: labelUnchanged, kept: true, concluded: seen.concluded}

@@ -61,8 +61,8 @@ func (l *land) allow(account string, names ...string) {
 // age lets the time pass after which a Stack's secrets are looked at again.
 func (o *operator) age(s *v1alpha1.Stack) {
 	f, ok := o.reconciler.memory.seen.Get(keyOf(s))
-	o.Expect(ok && !f.due.IsZero()).To(gomega.BeTrue(), "the Stack reads secrets and is remembered")
-	f.due = time.Now().Add(-time.Second)
+	o.Expect(ok && !f.Due.Secrets.IsZero()).To(gomega.BeTrue(), "the Stack reads secrets and is remembered")
+	f.Due.Secrets = time.Now().Add(-time.Second)
 	o.reconciler.memory.seen.Put(keyOf(s), f)
 }
 

@@ -41,7 +41,7 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 		r.emit(sc.stack, o.event)
 	}
 	if written {
-		ctrl.LoggerFrom(ctx).Info("reconciled", "outcome", o.label, "reason", readyReason(&sc.stack.Status), "generation", sc.fingerprint.generation)
+		ctrl.LoggerFrom(ctx).Info("reconciled", "outcome", o.label, "reason", readyReason(&sc.stack.Status), "generation", sc.fingerprint.Generation)
 	}
 	if err != nil || o.concluded == 0 || sc.unshown || sc.unrecorded {
 		r.memory.seen.Forget(sc.key())
@@ -75,7 +75,7 @@ func (r *Reconciler) forget(key types.NamespacedName) {
 func (r *Reconciler) keepCompiled(sc *scope, o outcome) {
 	switch {
 	case sc.compiled == nil:
-	case o.concluded == concludedSteady && sc.fingerprint.due.IsZero():
+	case o.concluded == concludedSteady && sc.fingerprint.Due.IsZero():
 		r.compilations.drop(sc.key())
 	default:
 		r.compilations.keep(sc.key(), sc.compiled)

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/go-logr/logr"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
@@ -17,21 +16,22 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/fairqueue"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
 )
 
-// indexConfigMap finds the Stacks of a namespace by the ConfigMap they are made from.
-const indexConfigMap = "spec.source.configMapRef.name"
+// indexSource finds Stacks by the objects that their sources read.
+const indexSource = "spec.source"
 
 // controllerName is the reconciler's in metrics and logs.
 const controllerName = "stack"
 
 // SetupWithManager registers the reconciler and what wakes it: a Stack whose spec, a
-// request annotation or deletion mark changed, a ConfigMap that a Stack is made from,
-// and the end of a Stack whose names another one waits for. ConfigMaps are watched by
+// request annotation or deletion mark changed, an object that a Stack is made from,
+// and the end of a Stack whose names another one waits for. Sources are watched by
 // their metadata alone; their content is read when it is needed.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options controller.Options) error {
 	index := mgr.GetFieldIndexer()
-	if err := index.IndexField(context.Background(), &v1alpha1.Stack{}, indexConfigMap, configMapOf); err != nil {
+	if err := index.IndexField(context.Background(), &v1alpha1.Stack{}, indexSource, sourceObjects); err != nil {
 		return err
 	}
 	options.NewQueue = r.newQueue(options.MaxConcurrentReconciles)
@@ -44,27 +44,35 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options controller.Optio
 			return log.WithValues("namespace", request.Namespace, "name", request.Name)
 		}
 	}
-	return ctrl.NewControllerManagedBy(mgr).
+	watches := ctrl.NewControllerManagedBy(mgr).
 		Named(controllerName).
 		WithOptions(options).
-		Watches(&v1alpha1.Stack{}, r.stackEvents()).
-		WatchesMetadata(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(r.stacksOf)).
-		Complete(r)
+		Watches(&v1alpha1.Stack{}, r.stackEvents())
+	for _, kind := range source.WatchedKinds() {
+		watched := &metav1.PartialObjectMetadata{}
+		watched.SetGroupVersionKind(kind)
+		watches.Watches(watched, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, changed client.Object) []reconcile.Request {
+			return r.stacksOf(ctx, source.Object{Kind: kind, Key: client.ObjectKeyFromObject(changed)})
+		}))
+	}
+	return watches.Complete(r)
 }
 
-func configMapOf(object client.Object) []string {
-	ref := object.(*v1alpha1.Stack).Spec.Source.ConfigMapRef
-	if ref == nil {
+func sourceObjects(stack client.Object) (keys []string) {
+	from, err := source.Of(stack.(*v1alpha1.Stack))
+	if err != nil {
 		return nil
 	}
-	return []string{ref.Name}
+	for _, object := range from.Watch() {
+		keys = append(keys, object.String())
+	}
+	return keys
 }
 
-func (r *Reconciler) stacksOf(ctx context.Context, cm client.Object) []reconcile.Request {
+func (r *Reconciler) stacksOf(ctx context.Context, object source.Object) []reconcile.Request {
 	var stacks v1alpha1.StackList
-	err := r.Client.List(ctx, &stacks, client.InNamespace(cm.GetNamespace()), client.MatchingFields{indexConfigMap: cm.GetName()})
-	if err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "cannot find the Stacks of a ConfigMap", "configMap", client.ObjectKeyFromObject(cm))
+	if err := r.Client.List(ctx, &stacks, client.MatchingFields{indexSource: object.String()}); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "cannot find the Stacks of a source", "source", object.String())
 		return nil
 	}
 	requests := make([]reconcile.Request, len(stacks.Items))

@@ -9,7 +9,7 @@ package planstore
 import (
 	"fmt"
 
-	"github.com/atlantide-org/atlantide-operator/engine/ir"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -17,7 +17,7 @@ import (
 
 // Record makes the record of a plan (operator.md O-1): seen is what was current before
 // the head was read, by who planned.
-func Record(p *plan.Plan, head state.Head, seen *state.PlanRecord, by string) (*state.PlanRecord, error) {
+func Record(p *plan.Plan, from version.Vector, seen *state.PlanRecord, by string) (*state.PlanRecord, error) {
 	digest, err := p.ChangesetDigest()
 	if err != nil {
 		return nil, err
@@ -27,8 +27,6 @@ func Record(p *plan.Plan, head state.Head, seen *state.PlanRecord, by string) (*
 		return nil, err
 	}
 	record := &state.PlanRecord{
-		Head:            head,
-		BaseSerial:      p.Snapshot.Serial,
 		ChangesetDigest: digest,
 		Body:            body,
 		Text:            p.Text(),
@@ -42,12 +40,8 @@ func Record(p *plan.Plan, head state.Head, seen *state.PlanRecord, by string) (*
 	if seen != nil {
 		record.Generation = seen.Generation
 	}
-	inputs := map[string]any{}
-	if p.Compilation != nil && p.Compilation.Inputs != nil {
-		inputs = p.Compilation.Inputs
-	}
-	record.InputsDigest, err = ir.PrefixedDigest(inputs)
-	return record, err
+	from.Stamp(record)
+	return record, nil
 }
 
 func summary(p *plan.Plan) state.PlanSummary {
@@ -63,13 +57,15 @@ func summary(p *plan.Plan) state.PlanSummary {
 // nothing has to be written. Having nothing to do is as well recorded by the plan of
 // this very head that was applied (operator.md O-7).
 func Covers(current, record *state.PlanRecord) bool {
-	if current == nil || current.Head != record.Head || current.InputsDigest != record.InputsDigest {
+	if current == nil {
 		return false
 	}
+	was, now := version.Of(current), version.Of(record)
 	if record.Status == state.PlanNoChanges && current.Status == state.PlanApplied {
-		return true
+		was.Serial = now.Serial // the run moved it
+		return was.Change(now) == ""
 	}
-	return current.Status == record.Status && current.ChangesetDigest == record.ChangesetDigest && current.BaseSerial == record.BaseSerial
+	return was.Change(now) == "" && current.Status == record.Status && current.ChangesetDigest == record.ChangesetDigest
 }
 
 // Check compares the current record with the one that is about to run, or that this
@@ -98,7 +94,7 @@ func difference(current, running *state.PlanRecord, status state.PlanStatus) str
 		return fmt.Sprintf("a newer plan, %s, is recorded", current.ChangesetDigest)
 	case current.Status != status:
 		return fmt.Sprintf("the recorded plan is %s by now, not %s", current.Status, status)
-	case current.Head.UID == "" || current.Head.Revision == "" || current.Head != running.Head:
+	case current.Head.Revision == "" || version.Of(current).Change(version.Of(running)) != "":
 		return "the recorded plan was made from another head"
 	case current.ChangesetDigest != running.ChangesetDigest || current.Hash != running.Hash:
 		return "the recorded plan is not the one that was decided on"

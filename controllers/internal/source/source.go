@@ -13,8 +13,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -23,17 +22,52 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Limits of a source. The API server enforces most of them at admission; they are
-// checked again here because what is stored may be older than the schema.
-const (
-	MaxInlineFiles = 64
-	MaxInlineBytes = 64 << 10
-	// MaxConfigMapBytes is what the API server accepts of a ConfigMap.
-	MaxConfigMapBytes = 1 << 20
-)
+// Source is where a Stack's configuration comes from. A new kind implements it and is added to
+// Of, and to WatchedKinds if it reads objects of the cluster.
+type Source interface {
+	// Kind names the kind of source in a plan record.
+	Kind() string
+	// Ref names the declared target: which object, branch or file.
+	Ref() string
+	// Version changes whenever the content may have changed while the Stack did not. Every
+	// reconcile calls it, so it reads only the cached metadata of what Watch names.
+	Version(ctx context.Context, cache client.Reader) (string, error)
+	// Resolve reads the content. A source that cannot be used as it stands is an InvalidError;
+	// one that cannot be read just now is a transient error.
+	Resolve(ctx context.Context, live client.Reader) (*Tree, error)
+	// Watch names the objects whose changes must wake the Stack.
+	Watch() []Object
+}
 
-// Source is a configuration's folder.
-type Source struct {
+// Of returns the source that a Stack names, or an InvalidError.
+func Of(stack *v1alpha1.Stack) (Source, error) {
+	var named []Source
+	if spec := stack.Spec.Source.Inline; spec != nil {
+		named = append(named, inlineSource{spec})
+	}
+	if ref := stack.Spec.Source.ConfigMapRef; ref != nil {
+		named = append(named, configMapSource{types.NamespacedName{Namespace: stack.Namespace, Name: ref.Name}, ref.Entrypoint})
+	}
+	if len(named) != 1 {
+		return nil, invalid("spec.source must have exactly one of inline and configMapRef")
+	}
+	return named[0], nil
+}
+
+// WatchedKinds lists the kinds of object that Watch can name.
+func WatchedKinds() []schema.GroupVersionKind { return []schema.GroupVersionKind{configMapKind()} }
+
+// Object is an object of the cluster that a source reads.
+type Object struct {
+	Kind schema.GroupVersionKind
+	Key  types.NamespacedName
+}
+
+// String identifies the object in an index.
+func (o Object) String() string { return o.Kind.GroupKind().String() + "/" + o.Key.String() }
+
+// Tree is a configuration's folder.
+type Tree struct {
 	Files      map[string]string
 	Entrypoint string // a key of Files
 	// Digest is "sha256:" and 64 hex digits over the names, the texts and the
@@ -42,46 +76,9 @@ type Source struct {
 }
 
 // Text of the file that is evaluated.
-func (s *Source) Text() string { return s.Files[s.Entrypoint] }
+func (t *Tree) Text() string { return t.Files[t.Entrypoint] }
 
-// Resolve reads the source of a Stack. A source that cannot be used as it stands,
-// a missing ConfigMap included, is a user error; one that cannot be read just now is
-// transient.
-func Resolve(ctx context.Context, reader client.Reader, stack *v1alpha1.Stack) (*Source, error) {
-	switch from := stack.Spec.Source; {
-	case from.Inline != nil && from.ConfigMapRef == nil:
-		return fromInline(from.Inline)
-	case from.ConfigMapRef != nil && from.Inline == nil:
-		return fromConfigMap(ctx, reader, stack.Namespace, from.ConfigMapRef)
-	default:
-		return nil, invalid("spec.source must have exactly one of inline and configMapRef")
-	}
-}
-
-func fromInline(in *v1alpha1.InlineSource) (*Source, error) {
-	if len(in.Files) > MaxInlineFiles {
-		return nil, invalid("spec.source.inline.files holds %d files; at most %d are allowed", len(in.Files), MaxInlineFiles)
-	}
-	files := make(map[string]string, len(in.Files))
-	for name, text := range in.Files {
-		files[name] = string(text)
-	}
-	return build(files, in.Entrypoint, "spec.source.inline", MaxInlineBytes)
-}
-
-func fromConfigMap(ctx context.Context, reader client.Reader, namespace string, ref *v1alpha1.ConfigMapSource) (*Source, error) {
-	var cm corev1.ConfigMap
-	err := reader.Get(ctx, types.NamespacedName{Namespace: namespace, Name: ref.Name}, &cm)
-	switch {
-	case apierrors.IsNotFound(err):
-		return nil, invalid("ConfigMap '%s', which spec.source.configMapRef names, does not exist in namespace '%s'; create it", ref.Name, namespace)
-	case err != nil:
-		return nil, model.Errorf(model.AtlantideError, model.ClassTransient, "cannot read ConfigMap '%s': %w", ref.Name, err)
-	}
-	return build(cm.Data, ref.Entrypoint, "ConfigMap '"+ref.Name+"'", MaxConfigMapBytes)
-}
-
-func build(files map[string]string, entrypoint, where string, limit int) (*Source, error) {
+func build(files map[string]string, entrypoint, where string, limit int) (*Tree, error) {
 	total := 0
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		total += len(files[name])
@@ -95,7 +92,7 @@ func build(files map[string]string, entrypoint, where string, limit int) (*Sourc
 	if _, ok := files[entrypoint]; !ok {
 		return nil, invalid("%s has no file '%s', which its entrypoint names", where, entrypoint)
 	}
-	return &Source{Files: files, Entrypoint: entrypoint, Digest: digest(files, entrypoint)}, nil
+	return &Tree{Files: files, Entrypoint: entrypoint, Digest: digest(files, entrypoint)}, nil
 }
 
 // digest hashes length-prefixed texts, so that no two folders share their bytes.

@@ -40,6 +40,14 @@ func configMap(namespace, name string, data map[string]string) client.Object {
 	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Data: data}
 }
 
+func resolve(ctx context.Context, reader client.Reader, stack *v1alpha1.Stack) (*Tree, error) {
+	from, err := Of(stack)
+	if err != nil {
+		return nil, err
+	}
+	return from.Resolve(ctx, reader)
+}
+
 func TestResolveRefuses(t *testing.T) {
 	many := map[string]v1alpha1.FileText{}
 	for i := range MaxInlineFiles + 1 {
@@ -71,7 +79,7 @@ func TestResolveRefuses(t *testing.T) {
 	).Build()
 	for _, c := range cases {
 		t.Run(c.reason, func(t *testing.T) {
-			_, err := Resolve(t.Context(), reader, c.stack)
+			_, err := resolve(t.Context(), reader, c.stack)
 			if err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Fatalf("error %v, want one with %q", err, c.want)
 			}
@@ -89,7 +97,7 @@ func TestResolveUnreadable(t *testing.T) {
 			return errors.New("connection refused")
 		},
 	}).Build()
-	_, err := Resolve(t.Context(), reader, fromMap("conf", "a"))
+	_, err := resolve(t.Context(), reader, fromMap("conf", "a"))
 	if model.ClassOf(err) != model.ClassTransient {
 		t.Errorf("an API server that is away gives %v, want a transient error", err)
 	}
@@ -97,11 +105,11 @@ func TestResolveUnreadable(t *testing.T) {
 
 func TestDigestNamesTheFolderWhereverItIsKept(t *testing.T) {
 	reader := fake.NewClientBuilder().WithObjects(configMap("team", "conf", map[string]string{"a": "x", "b": "y"})).Build()
-	here, err := Resolve(t.Context(), reader, inline("a", map[string]v1alpha1.FileText{"a": "x", "b": "y"}))
+	here, err := resolve(t.Context(), reader, inline("a", map[string]v1alpha1.FileText{"a": "x", "b": "y"}))
 	if err != nil {
 		t.Fatal(err)
 	}
-	there, err := Resolve(t.Context(), reader, fromMap("conf", "a"))
+	there, err := resolve(t.Context(), reader, fromMap("conf", "a"))
 	if err != nil {
 		t.Fatal(err)
 	}
