@@ -9,11 +9,12 @@ const (
 	ConditionApprovalRequired = "ApprovalRequired"
 	ConditionPolicyViolated   = "PolicyViolated"
 	ConditionLocked           = "Locked"
+	ConditionSuspended        = "Suspended"
 )
 
 // AbnormalConditions lists the condition types that are present only while they are true.
 func AbnormalConditions() []string {
-	return []string{ConditionReconciling, ConditionStalled, ConditionApprovalRequired, ConditionPolicyViolated, ConditionLocked}
+	return []string{ConditionReconciling, ConditionStalled, ConditionApprovalRequired, ConditionPolicyViolated, ConditionLocked, ConditionSuspended}
 }
 
 // Reasons of the conditions.
@@ -61,6 +62,8 @@ const (
 	// ReasonStateElsewhere: resources of an earlier Stack of this name, which vanished
 	// without its finalizer, are still recorded.
 	ReasonStateElsewhere = "StateElsewhere"
+	// ReasonSuspended: spec.suspend is set.
+	ReasonSuspended = "Suspended"
 	// ReasonDestroying: the Stack is being deleted and its resources with it.
 	ReasonDestroying = "Destroying"
 	// ReasonDeletionSuspended: the Stack is deleted and suspended, so that its
@@ -72,7 +75,7 @@ const (
 const (
 	EventApprovalDigestMismatch = "ApprovalDigestMismatch"
 	EventPlanViewNotOwned       = "PlanViewNotOwned"
-	EventSuspended              = "Suspended"
+	EventSuspended              = ReasonSuspended
 	EventOrphaned               = "Orphaned"
 	EventDestroyed              = "Destroyed"
 	// EventPurged: a partition that nobody owns was forgotten, and its local files deleted.

@@ -13,6 +13,7 @@ import (
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="Plan",type=string,JSONPath=`.status.plan.text`
 // +kubebuilder:printcolumn:name="Artifact",type=string,JSONPath=`.status.artifact.short`
+// +kubebuilder:printcolumn:name="Suspended",type=string,JSONPath=`.status.conditions[?(@.type=="Suspended")].status`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Approval",type=string,priority=1,JSONPath=`.status.plan.decision`
 // +kubebuilder:printcolumn:name="Lock",type=string,priority=1,JSONPath=`.status.lock.holder`

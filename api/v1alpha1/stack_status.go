@@ -12,7 +12,7 @@ type StackStatus struct {
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
 	// Conditions follow kstatus: Ready; Reconciling, Stalled, ApprovalRequired,
-	// PolicyViolated and Locked are present only while they are true.
+	// PolicyViolated, Locked and Suspended are present only while they are true.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

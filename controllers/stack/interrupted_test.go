@@ -326,7 +326,7 @@ func TestLockOfTheDeadWhileSuspended(t *testing.T) {
 	next := l.operate()
 	l.eventually(func(g gomega.Gomega) { g.Expect(l.read(s).Status.Lock).To(gomega.BeNil()) })
 	now := l.read(s)
-	if now.Status.ObservedGeneration != s.Status.ObservedGeneration || !meta.IsStatusConditionTrue(now.Status.Conditions, v1alpha1.ConditionReady) || next.spent().Compiles != 0 {
+	if now.Status.ObservedGeneration != s.Generation || !meta.IsStatusConditionTrue(now.Status.Conditions, v1alpha1.ConditionReady) || next.spent().Compiles != 0 {
 		t.Errorf("a suspended Stack was worked on: %+v", now.Status)
 	}
 	l.toldOnce(s, v1alpha1.EventSuspended)

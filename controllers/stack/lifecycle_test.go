@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -281,7 +282,8 @@ func TestSuspend(t *testing.T) {
 		setConfig(greeting("out/greeting.txt", "hello world"))(s)
 	})
 	l.eventually(func(g gomega.Gomega) { g.Expect(l.events(s, v1alpha1.EventSuspended)).To(gomega.HaveLen(1)) })
-	if now := l.read(s); now.Status.ObservedGeneration == now.Generation || l.files(s)["out/greeting.txt"] != "hello atlantide" {
+	if now := l.read(s); now.Status.ObservedGeneration != now.Generation || !meta.IsStatusConditionTrue(now.Status.Conditions, v1alpha1.ConditionSuspended) ||
+		l.files(s)["out/greeting.txt"] != "hello atlantide" {
 		t.Errorf("a suspended Stack was worked on: %+v", now.Status)
 	}
 	l.toldOnce(s, v1alpha1.EventSuspended)

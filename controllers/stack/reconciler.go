@@ -306,12 +306,13 @@ func (r *Reconciler) addFinalizer(ctx context.Context, sc *scope) error {
 	return r.Client.Patch(ctx, sc.stack, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 }
 
-// suspended leaves everything as it is, but for the lock in status of a run that died;
+// suspended shows the suspension in status and clears the lock of a run that died;
 // one event tells once per process.
 func (r *Reconciler) suspended(ctx context.Context, sc *scope) outcome {
+	sc.found.suspended = true
 	o := outcome{label: labelSuspended, kept: true, concluded: concludedSuspended}
 	if r.memory.told.IsNew(sc.key(), v1alpha1.EventSuspended, fmt.Sprintf("%s/%d", sc.stack.UID, sc.stack.Generation)) {
-		o.event = notice.Normal(v1alpha1.EventSuspended, "Suspend", "no new work is started until spec.suspend is taken away")
+		o.event = notice.Normal(v1alpha1.EventSuspended, "Suspend", suspension().Message)
 	}
 	if sc.stack.Status.Lock == nil {
 		return o

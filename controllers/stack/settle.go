@@ -1,6 +1,7 @@
 package stack
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -24,6 +25,7 @@ type findings struct {
 	approval    *handledApproval
 	idle        bool // nothing is pending, so a pending plan is superseded
 	unlocked    bool // the run that status shows the lock of has ended
+	suspended   bool // nothing was planned, because of spec.suspend
 }
 
 // handledApproval is what became of the approval annotation.
@@ -57,11 +59,17 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 	if f.unlocked {
 		next.Lock = nil
 	}
+	if f.suspended {
+		showSuspended(&next, stack.Generation, now)
+	}
 	if o.kept {
 		return next
 	}
 	next.Lock = nil
 	next.ObservedGeneration = max(next.ObservedGeneration, stack.Generation) // never moves back (AP-35)
+	if stack.Spec.Suspend {
+		o.abnormal = append(slices.Clip(o.abnormal), suspension())
+	}
 	conditions(&next, stack.Generation, o, now)
 	next.Failure = scheduleOf(&stack.Spec).Count(next.Failure, o.failed, o.again, now)
 	return next
@@ -80,6 +88,24 @@ func conditions(next *v1alpha1.StackStatus, generation int64, o outcome, now tim
 		report.Ready = readyWithoutStore(next.Conditions)
 	}
 	report.Apply(&next.Conditions, v1alpha1.AbnormalConditions(), generation, now)
+}
+
+func suspension() condition.Condition {
+	return condition.Because(v1alpha1.ConditionSuspended, v1alpha1.ReasonSuspended, "no new work is started until spec.suspend is taken away")
+}
+
+// showSuspended marks the generation as observed and removes what promises progress, so that
+// kstatus does not wait for it. Ready keeps the generation that it describes.
+func showSuspended(next *v1alpha1.StackStatus, generation int64, now time.Time) {
+	next.ObservedGeneration = max(next.ObservedGeneration, generation)
+	suspension().Set(&next.Conditions, generation, now)
+	if next.Lock == nil {
+		meta.RemoveStatusCondition(&next.Conditions, v1alpha1.ConditionReconciling)
+		meta.RemoveStatusCondition(&next.Conditions, v1alpha1.ConditionLocked)
+	}
+	if next.Failure != nil {
+		next.Failure.NextRetryTime = nil
+	}
 }
 
 // readyWithoutStore is Ready while the state store does not answer: what was True is not known

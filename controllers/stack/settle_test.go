@@ -114,6 +114,34 @@ func TestRefused(t *testing.T) {
 	}
 }
 
+func TestSuspendedStatus(t *testing.T) {
+	const suspended = "Suspended=True/Suspended"
+	failed := func(class model.Class) outcome {
+		return refused(model.Errorf(model.ProviderError, class, "it"), stageRun)
+	}
+	for _, c := range []struct {
+		reason string
+		before outcome
+		want   []string
+	}{
+		{"Ready stays", steady(1, nil), []string{"Ready=True/Applied", suspended}},
+		{"created suspended: kstatus would wait on Ready=Unknown", lookAgain(), []string{suspended}},
+		{"no retry is promised", failed(model.ClassTransient), []string{"Ready=False/ApplyHalted", suspended}},
+		{"Stalled stays", failed(model.ClassUser), []string{"Ready=False/ApplyHalted", "Stalled=True/ApplyHalted", suspended}},
+	} {
+		t.Run(c.reason, func(t *testing.T) {
+			status := settle(v1alpha1.StackStatus{}, stackAt(1), findings{}, c.before, noon)
+			status = settle(status, stackAt(2), findings{suspended: true}, outcome{kept: true}, noon)
+			if !cmp.Equal(c.want, brief(status)) || status.ObservedGeneration != 2 || status.Failure != nil && status.Failure.NextRetryTime != nil {
+				t.Errorf("status %+v", status)
+			}
+			if resumed := settle(status, stackAt(3), findings{}, steady(1, nil), noon); len(resumed.Conditions) != 1 {
+				t.Errorf("resumed: %v", brief(resumed))
+			}
+		})
+	}
+}
+
 func TestReadyWhileTheStoreIsAway(t *testing.T) {
 	away := refused(model.Errorf(model.StateError, model.ClassTransient, "it: %w", state.ErrUnavailable), stagePlan)
 	for _, c := range []struct {

@@ -32,6 +32,9 @@ spec:
     - jsonPath: .status.artifact.short
       name: Artifact
       type: string
+    - jsonPath: .status.conditions[?(@.type=="Suspended")].status
+      name: Suspended
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -345,7 +348,7 @@ spec:
               conditions:
                 description: |-
                   Conditions follow kstatus: Ready; Reconciling, Stalled, ApprovalRequired,
-                  PolicyViolated and Locked are present only while they are true.
+                  PolicyViolated, Locked and Suspended are present only while they are true.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
