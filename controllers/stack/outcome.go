@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -35,7 +36,8 @@ type outcome struct {
 
 	failed    *retry.Failure // counts as a failed try
 	again     retry.When
-	concluded conclusion // what an unchanged fingerprint may skip; 0 = nothing
+	delay     time.Duration // what again comes to; set by finish
+	concluded conclusion    // what an unchanged fingerprint may skip; 0 = nothing
 	event     *notice.Notice
 	gone      bool // there is no object any more to write to
 	lost      bool // the run behind it lost its lock: what is in status may be the next holder's
@@ -93,7 +95,7 @@ func refused(err error, at stage) outcome {
 	o := outcome{
 		label: labelRetry, ready: metav1.ConditionFalse, reason: reason, message: describe(err),
 		abnormal: condition.True(v1alpha1.ConditionReconciling),
-		failed:   &retry.Failure{Class: model.ClassOf(err), Node: nodeOf(err)},
+		failed:   &retry.Failure{Class: model.ClassOf(err), Node: nodeOf(err), RetryAfter: retryAfter(err)},
 		again:    retry.Backoff,
 	}
 	if o.failed.Stalls() && reason != v1alpha1.ReasonStateUnavailable {
@@ -232,6 +234,19 @@ func reasonOf(err error, at stage) (reason string, kind model.Kind) {
 	default:
 		return v1alpha1.ReasonProgressing, kind
 	}
+}
+
+// retryAfter is the longest pause that an API asked for in any of a run's failures.
+func retryAfter(err error) (longest time.Duration) {
+	if fault := model.FaultOf(err); fault != nil {
+		longest = fault.RetryAfter
+	}
+	if e, ok := errors.AsType[*model.Error](err); ok {
+		for _, also := range e.AlsoFailed {
+			longest = max(longest, retryAfter(also))
+		}
+	}
+	return longest
 }
 
 func nodeOf(err error) string {

@@ -71,7 +71,7 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 		o.abnormal = append(slices.Clip(o.abnormal), suspension())
 	}
 	conditions(&next, stack.Generation, o, now)
-	next.Failure = scheduleOf(&stack.Spec).Count(next.Failure, o.failed, o.again, now)
+	next.Failure = retry.Count(next.Failure, o.failed, o.again, o.delay, now)
 	return next
 }
 

@@ -2,6 +2,7 @@ package stack
 
 import (
 	"context"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -32,6 +33,7 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 		r.memory.met.Forget(sc.key())
 	}
 	o = sc.scrubbed(o)
+	o.delay = r.delayAfter(sc, o)
 	written, err := r.writeOutcome(ctx, sc, o)
 	if apierrors.IsNotFound(err) {
 		r.forget(sc.key())
@@ -52,14 +54,25 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 	if err != nil {
 		return ctrl.Result{Priority: retry.Backoff.Priority(0)}, err
 	}
-	after := scheduleOf(&sc.stack.Spec).Delay(o.again, failures(&sc.stack.Status))
-	if first := scheduleOf(&sc.stack.Spec).Delay(retry.Backoff, 1); sc.unrecorded && (after == 0 || after > first) || sc.unshown && after == 0 {
+	return ctrl.Result{RequeueAfter: o.delay, Priority: o.again.Priority(failures(&sc.stack.Status))}, nil
+}
+
+// delayAfter is the time until the next reconcile; 0 means never. It is drawn once, so that
+// status.failure.nextRetryTime and the queue agree.
+func (r *Reconciler) delayAfter(sc *scope, o outcome) time.Duration {
+	schedule := scheduleOf(&sc.stack.Spec)
+	var count int32
+	if next := retry.Count(sc.stack.Status.Failure, o.failed, o.again, 0, r.Now()); next != nil {
+		count = next.Count
+	}
+	after := schedule.Delay(o.again, count)
+	if first := schedule.Delay(retry.Backoff, 1); sc.unrecorded && (after == 0 || after > first) || sc.unshown && after == 0 {
 		after = first
 	}
 	if after > retry.SoonDelay {
 		after = r.Jitter(after)
 	}
-	return ctrl.Result{RequeueAfter: after, Priority: o.again.Priority(failures(&sc.stack.Status))}, nil
+	return max(after, o.failed.MinDelay())
 }
 
 // forget ends what is remembered of a Stack that is gone.

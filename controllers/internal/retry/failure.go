@@ -13,6 +13,19 @@ import (
 type Failure struct {
 	Class model.Class
 	Node  string // the resource that failed, if it was one
+	// RetryAfter is how long a remote API asked to be left alone; 0 if it did not.
+	RetryAfter time.Duration
+}
+
+// maxRetryAfter keeps a wrong or hostile answer from parking an object for days.
+const maxRetryAfter = time.Hour
+
+// MinDelay is the least time until the next attempt; 0 for nil.
+func (f *Failure) MinDelay() time.Duration {
+	if f == nil || f.Stalls() {
+		return 0
+	}
+	return min(f.RetryAfter, maxRetryAfter)
 }
 
 // Stalls reports whether trying again is useless until somebody changes something.
@@ -20,11 +33,13 @@ func (f *Failure) Stalls() bool { return f.Class == model.ClassUser }
 
 // Count returns status.failure after an attempt; failed is nil if the attempt did not fail.
 // Waiting for a lock or for memory leaves the count, and a failure that stalls counts once
-// however often it is seen.
-func (s Schedule) Count(was *v1alpha1.Failure, failed *Failure, when When, now time.Time) *v1alpha1.Failure {
+// however often it is seen. delay is the one that the object is queued with, jitter included.
+func Count(was *v1alpha1.Failure, failed *Failure, when When, delay time.Duration, now time.Time) *v1alpha1.Failure {
 	if failed == nil {
-		if when == Poll || when == Memory {
-			return was
+		if was != nil && (when == Poll || when == Memory) {
+			begun := *was
+			begun.NextRetryTime = nil
+			return &begun
 		}
 		return nil
 	}
@@ -36,8 +51,8 @@ func (s Schedule) Count(was *v1alpha1.Failure, failed *Failure, when When, now t
 	case was.Class == next.Class && was.Node == next.Node:
 		next.LastTime = was.LastTime
 	}
-	if after := s.Delay(when, next.Count); after > 0 && when != Interval {
-		next.NextRetryTime = new(metav1.NewTime(now.Add(after)).Rfc3339Copy())
+	if when != Never && when != Interval {
+		next.NextRetryTime = new(metav1.NewTime(now.Add(delay)).Rfc3339Copy())
 	}
 	return next
 }
