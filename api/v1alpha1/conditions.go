@@ -33,6 +33,8 @@ const (
 	ReasonFuelExhausted = "FuelExhausted"
 	// ReasonInputInvalid: the source or the inputs are not usable as they stand.
 	ReasonInputInvalid = "InputInvalid"
+	// ReasonInputUnavailable: an object that the source names does not exist.
+	ReasonInputUnavailable = "InputUnavailable"
 	// ReasonApplyFailed: a run failed, and what it had done was undone.
 	ReasonApplyFailed = "ApplyFailed"
 	// ReasonApplyHalted: a run failed; what was done is recorded, the rest is planned

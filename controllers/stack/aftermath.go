@@ -29,6 +29,9 @@ func (r *Reconciler) ranThrough(ctx context.Context, n *run, result *engine.Resu
 	if !known || len(left) > 0 {
 		return unfinished(sc.found.plan.Text, left)
 	}
+	if sc.session.Unresolved() != nil { // perhaps the secret of a node that is gone now: the next plan tells
+		return unfinished(sc.found.plan.Text, nil)
+	}
 	return applied(sc.found.state.Resources, sc.warnings, sc.found.plan.Text)
 }
 

@@ -59,7 +59,7 @@ func TestDestroyWorksFromStateAlone(t *testing.T) {
 	cm := l.sourceMap("conf", variantA())
 	s := l.applied(l.create(stack))
 	l.Expect(l.client.Delete(l.Context(), cm)).To(gomega.Succeed())
-	l.settled(s, metav1.ConditionFalse, v1alpha1.ReasonInputInvalid)
+	l.settled(s, metav1.ConditionFalse, v1alpha1.ReasonInputUnavailable)
 	l.remove(s)
 	l.gone(s)
 	if files := l.files(s); len(files) != 0 {

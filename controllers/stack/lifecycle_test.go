@@ -258,7 +258,7 @@ func TestConfigMapEditIsPlannedAtOnce(t *testing.T) {
 	l.operate()
 	stack := l.stackOf("greeting", "")
 	stack.Spec.Source = v1alpha1.StackSource{ConfigMapRef: &v1alpha1.ConfigMapSource{Name: "conf", Entrypoint: "infra.py"}}
-	s := l.settled(l.create(stack), metav1.ConditionFalse, v1alpha1.ReasonInputInvalid)
+	s := l.settled(l.create(stack), metav1.ConditionFalse, v1alpha1.ReasonInputUnavailable)
 	if !strings.Contains(message(s), "ConfigMap 'conf'") {
 		t.Errorf("message %q", message(s))
 	}

@@ -197,6 +197,9 @@ func reasonOf(err error, at stage) (reason string, kind model.Kind) {
 	if errors.Is(err, errElsewhere) {
 		return v1alpha1.ReasonStateElsewhere, kind
 	}
+	if errors.Is(err, source.ErrMissing) {
+		return v1alpha1.ReasonInputUnavailable, kind
+	}
 	if _, ok := errors.AsType[source.InvalidError](err); ok {
 		return v1alpha1.ReasonInputInvalid, kind
 	}
@@ -270,6 +273,15 @@ func steady(resources int32, warnings []string) outcome {
 		o.message += fmt.Sprintf("; %d warnings, the first: %s", n, safetext.Line(warnings[0]))
 	}
 	o.message = clip.Message(o.message)
+	return o
+}
+
+// unlessSecretsMissing keeps a Stack from being Ready while a secret that it holds cannot be
+// read. The plan is empty then (PL-4), but nobody knows whether the resources are as declared.
+func (sc *scope) unlessSecretsMissing(o outcome) outcome {
+	if err := sc.session.Unresolved(); err != nil {
+		return refused(err, stagePlan).with("; the resources keep the values that they have")
+	}
 	return o
 }
 

@@ -262,7 +262,7 @@ func stackNames(c *ir.Compilation) []string {
 // idle is the outcome of a plan with nothing to do. A plan that waited so far is not to
 // be read as waiting any more.
 func (r *Reconciler) idle(ctx context.Context, sc *scope, pl *planned, record *state.PlanRecord) outcome {
-	o := steady(sc.found.state.Resources, sc.warnings)
+	o := sc.unlessSecretsMissing(steady(sc.found.state.Resources, sc.warnings))
 	r.mark(ctx, sc, pl.plan)
 	waited := awaited(&sc.stack.Status)
 	if waited == "" {

@@ -130,6 +130,30 @@ func TestSecretOfAStack(t *testing.T) {
 	l.eventually(func(g gomega.Gomega) { g.Expect(l.files(s)["f.txt"]).To(gomega.Equal("sentinel-three")) })
 }
 
+// A deleted Secret ends Ready and touches no resource. What does not need it is still applied.
+func TestDeletedSecret(t *testing.T) {
+	t.Parallel()
+	l := newLand(t)
+	o := l.operate()
+	l.secret("app", map[string]string{"token": "sentinel"})
+	l.allow(secrets.DefaultAccount, "app")
+	s := l.steady(o, l.create(l.stackOf("app", secretFile(), readsFrom("app"))))
+	l.Expect(l.client.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: l.namespace, Name: "app"}})).To(gomega.Succeed())
+	o.age(s)
+	o.reconcile(s)
+	s = l.settled(s, metav1.ConditionFalse, v1alpha1.ReasonSecretsUnavailable)
+	l.Expect(message(s)).To(gomega.ContainSubstring("Secret 'app' does not exist"))
+
+	l.edit(s, setConfig(secretFile()+"    File('g', path='g.txt', content='y')\n"))
+	s = l.settled(s, metav1.ConditionFalse, v1alpha1.ReasonSecretsUnavailable)
+	l.Expect(l.files(s)).To(gomega.Equal(map[string]string{"f.txt": "sentinel", "g.txt": "y"}))
+
+	calls := o.spent().ProviderCalls
+	l.secret("app", map[string]string{"token": "sentinel"})
+	l.applied(s)
+	l.Expect(o.spent().ProviderCalls).To(gomega.Equal(calls))
+}
+
 // N-16, SC-24: a Stack is destroyed without its Secrets, and without the right to read any.
 func TestDestroyWithoutSecrets(t *testing.T) {
 	t.Parallel()

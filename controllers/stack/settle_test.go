@@ -55,6 +55,7 @@ func TestRefused(t *testing.T) {
 		{kind(model.IRError, model.ClassUser), stagePlan, "CompileFailed", []string{stalled + "CompileFailed"}, retry.Never},
 		{kind(model.AtlantideError, model.ClassUser), stagePlan, "CompileFailed", []string{stalled + "CompileFailed"}, retry.Never},
 		{kind(model.FuelExhaustedError, model.ClassUser), stagePlan, "FuelExhausted", []string{stalled + "FuelExhausted"}, retry.Never},
+		{source.ErrMissing, stagePlan, "InputUnavailable", []string{reconciling + "InputUnavailable"}, retry.Backoff},
 		{invalid, stagePlan, "InputInvalid", []string{stalled + "InputInvalid"}, retry.Never},
 		{kind(model.ProviderError, model.ClassUser), stagePlan, "InputInvalid", []string{stalled + "InputInvalid"}, retry.Never},
 		{kind(model.PreventDestroyError, model.ClassUser), stagePlan, "PreventDestroy", []string{stalled + "PreventDestroy"}, retry.Never},

@@ -29,9 +29,10 @@ type Options struct {
 type Session struct {
 	options Options
 
-	mu       sync.Mutex
-	resolved map[model.SecretRef]*answer
-	told     scrub.Set
+	mu         sync.Mutex
+	resolved   map[model.SecretRef]*answer
+	unresolved error
+	told       scrub.Set
 
 	// The keys are read under a lock of their own: a file system may hang, and who asks for
 	// a secret must still be able to give up.
@@ -78,12 +79,30 @@ func (s *Session) Resolve(ctx context.Context, ref model.SecretRef) (string, err
 		a.value, a.err, a.given = value, err, true
 		if err == nil {
 			s.told.Add(value.Reveal())
+		} else {
+			s.noteUnresolved(err)
 		}
 	}
 	if a.err != nil {
 		return "", a.err
 	}
 	return a.value.Reveal(), nil
+}
+
+// Unresolved returns the error of a handle that was asked for and did not resolve, or nil.
+// Of several it is the first by text, whatever order they were asked for in.
+func (s *Session) Unresolved() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.unresolved
+}
+
+func (s *Session) noteUnresolved(err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.unresolved == nil || err.Error() < s.unresolved.Error() {
+		s.unresolved = err
+	}
 }
 
 // Check is how the provider is that answers for a handle which names none (RF-27).

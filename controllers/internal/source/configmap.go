@@ -48,7 +48,8 @@ func (s configMapSource) Resolve(ctx context.Context, live client.Reader) (*Tree
 	err := live.Get(ctx, s.key, &cm)
 	switch {
 	case apierrors.IsNotFound(err):
-		return nil, invalid("ConfigMap '%s', which spec.source.configMapRef names, does not exist in namespace '%s'; create it", s.key.Name, s.key.Namespace)
+		return nil, model.Errorf(model.AtlantideError, model.ClassTransient,
+			"ConfigMap '%s', which spec.source.configMapRef names, %w in namespace '%s'; create it", s.key.Name, ErrMissing, s.key.Namespace)
 	case err != nil:
 		return nil, s.unreadable(err)
 	}

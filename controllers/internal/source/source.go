@@ -9,6 +9,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
+	"errors"
 	"maps"
 	"slices"
 	"unicode/utf8"
@@ -111,6 +112,10 @@ func digest(files map[string]string, entrypoint string) string {
 	}
 	return ir.DigestPrefix + hex.EncodeToString(h.Sum(nil))
 }
+
+// ErrMissing is in the chain of the error about a source object that is not there. It is
+// transient, because objects that are applied together arrive in any order.
+var ErrMissing = errors.New("does not exist")
 
 // InvalidError marks what the user has to change in the Stack's source or inputs, as
 // opposed to in the configuration itself.

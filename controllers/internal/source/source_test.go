@@ -69,13 +69,10 @@ func TestResolveRefuses(t *testing.T) {
 		{"bytes count, not characters", inline("a", map[string]v1alpha1.FileText{"a": big}), "at most 65536"},
 		{"entrypoint is no file", inline("b", map[string]v1alpha1.FileText{"a": ""}), "no file 'b'"},
 		{"text is not UTF-8", inline("a", map[string]v1alpha1.FileText{"a": "\xff"}), "not valid UTF-8"},
-		{"ConfigMap is missing", fromMap("none", "a"), "does not exist in namespace 'team'"},
-		{"ConfigMap of another namespace", fromMap("foreign", "a"), "does not exist in namespace 'team'"},
 		{"key is missing", fromMap("conf", "b"), "ConfigMap 'conf' has no file 'b'"},
 	}
 	reader := fake.NewClientBuilder().WithObjects(
 		configMap("team", "conf", map[string]string{"a": "x"}),
-		configMap("other", "foreign", map[string]string{"a": "x"}),
 	).Build()
 	for _, c := range cases {
 		t.Run(c.reason, func(t *testing.T) {
@@ -88,6 +85,16 @@ func TestResolveRefuses(t *testing.T) {
 				t.Errorf("%v is not a user's to mend", err)
 			}
 		})
+	}
+}
+
+func TestResolveMissing(t *testing.T) {
+	reader := fake.NewClientBuilder().WithObjects(configMap("other", "foreign", map[string]string{"a": "x"})).Build()
+	for reason, name := range map[string]string{"it is nowhere": "none", "it is in another namespace": "foreign"} {
+		_, err := resolve(t.Context(), reader, fromMap(name, "a"))
+		if !errors.Is(err, ErrMissing) || model.ClassOf(err) != model.ClassTransient || !strings.Contains(err.Error(), "does not exist in namespace 'team'") {
+			t.Errorf("%s: %v of class %s", reason, err, model.ClassOf(err))
+		}
 	}
 }
 
