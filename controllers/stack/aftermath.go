@@ -104,7 +104,7 @@ func aftermath(report *apply.Report) string {
 		text += "; not rolled back: " + listed(failed)
 	}
 	if report.RollbackSkipped != nil {
-		text += "; " + safetext.Line(*report.RollbackSkipped)
+		text += "; " + safetext.Line(forTenant(*report.RollbackSkipped))
 	}
 	return clip.To(text+mayBeLeft(report), clip.MaxMessage/3)
 }

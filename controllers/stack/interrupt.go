@@ -154,7 +154,7 @@ func (n *run) failed(err error, at stage, result *engine.Result) outcome {
 	if o.reason == v1alpha1.ReasonApplyHalted {
 		o = o.because(n.reasonOfFailure(report))
 	}
-	return o.with(aftermath(report))
+	return o.with(aftermath(report) + wayOn(o.again, n.started && n.verdict.approved()))
 }
 
 // reasonOfFailure says what became of what a failed run did (operator.md 1.3). What comes

@@ -64,7 +64,7 @@ func more(n int) string {
 
 // said is the text of an error on one line: the lines of a message are those that this
 // package makes.
-func said(err error) string { return safetext.Line(err.Error()) }
+func said(err error) string { return safetext.Line(advised(err)) }
 
 // nameOf is a name of others, by which no two look the same, of at most limit bytes.
 func nameOf(name string, limit int) string { return clip.To(safetext.Name(name), limit) }

@@ -104,6 +104,9 @@ func refused(err error, at stage) outcome {
 	if reason == v1alpha1.ReasonPolicyViolation {
 		o.abnormal = append(o.abnormal, condition.True(v1alpha1.ConditionPolicyViolated)...)
 	}
+	if e, ok := errors.AsType[*model.Error](err); ok && kind == model.PreventDestroyError && at == stageDestroy {
+		o.message = guardedDeletion(e.Nodes)
+	}
 	o.event = notice.Warning(reason, "Reconcile", o.message)
 	return o
 }

@@ -174,9 +174,13 @@ func unreadInputs(given, read map[string]any) string {
 
 // warn shows what is to be warned of with a plan, whoever made it.
 func (sc *scope) warn(p *plan.Plan) {
+	p.Warnings = slices.Clone(p.Warnings) // they may be those of a cached compilation
+	for i, warning := range p.Warnings {
+		p.Warnings[i] = forTenant(warning)
+	}
 	for _, warning := range sc.warnings {
 		if !slices.Contains(p.Warnings, warning) {
-			p.Warnings = append(slices.Clip(p.Warnings), warning)
+			p.Warnings = append(p.Warnings, warning)
 		}
 	}
 }

@@ -60,6 +60,7 @@ func TestObstacleIsRetried(t *testing.T) {
 	l.edit(s, setConfig(file(`"f.txt"`, `"x"`)+"    File('g', path='g.txt', content='y')\n"))
 	s = l.settled(s, metav1.ConditionFalse, v1alpha1.ReasonApplyFailed)
 	l.Expect(s.Status.Failure.NextRetryTime).NotTo(gomega.BeNil())
+	l.Expect(message(s)).To(gomega.MatchRegexp(`^demo:local.File:g: .*is a folder.*; retried at status.failure.nextRetryTime$`))
 	l.Expect(os.Remove(obstacle)).To(gomega.Succeed())
 	l.Expect(l.files(l.applied(s))).To(gomega.HaveKeyWithValue("g.txt", "y"))
 }
