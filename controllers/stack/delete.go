@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
@@ -160,10 +161,14 @@ func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why 
 		*sc.stack = *before
 		return notWritten(err, stageDestroy)
 	}
-	label := labelDestroyed
+	label, note := labelDestroyed, "no resource was recorded"
+	if event != nil {
+		note = event.Note
+	}
 	if why == state.EndedOrphaned {
 		label = labelOrphaned
 	}
+	ctrl.LoggerFrom(ctx).Info("deleted", "outcome", label, "partition", sc.partition(), "message", note)
 	return outcome{label: label, kept: true, gone: true}
 }
 

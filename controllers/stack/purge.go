@@ -84,6 +84,7 @@ func (r *Reconciler) purge(ctx context.Context, sc *scope) {
 		switch {
 		case err == nil:
 			r.emitPurge(sc.stack, id, notice.Normal(v1alpha1.EventPurged, "Purge", clip.Message(text)))
+			ctrl.LoggerFrom(ctx).Info("purged an orphan by request", "purged", text)
 		case model.ClassOf(err) == model.ClassUser:
 			refuse(id, err.Error())
 		default:

@@ -1,6 +1,7 @@
 package stack
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -39,11 +40,11 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 		r.forget(sc.key())
 		return ctrl.Result{}, nil
 	}
-	if o.event != nil && err == nil && (o.kept || tells(&sc.was, &sc.stack.Status)) {
-		r.emit(sc.stack, o.event)
+	if event := eventOf(o, &sc.was, &sc.stack.Status); event != nil && err == nil {
+		r.emit(sc.stack, event)
 	}
-	if written {
-		ctrl.LoggerFrom(ctx).Info("reconciled", "outcome", o.label, "reason", readyReason(&sc.stack.Status), "generation", sc.fingerprint.Generation)
+	if written || o.failed != nil {
+		logOutcome(ctx, sc.stack, o)
 	}
 	if err != nil || o.concluded == 0 || sc.unshown || sc.unrecorded {
 		r.memory.seen.Forget(sc.key())
@@ -110,6 +111,33 @@ func (r *Reconciler) writeOutcome(ctx context.Context, sc *scope, o outcome) (wr
 		sc.was = live.Status
 		return !o.lost && live.Status.ObservedGeneration <= sc.stack.Generation
 	})
+}
+
+// eventOf is the Event of a reconcile, or nil. A new reason of Ready is told even if the
+// outcome has no Event of its own, as when a Stack recovers with nothing to apply.
+func eventOf(o outcome, was, is *v1alpha1.StackStatus) *notice.Notice {
+	switch {
+	case o.kept, o.event != nil && tells(was, is):
+		return o.event
+	case o.ready != "" && readyReason(was) != readyReason(is):
+		return notice.Normal(o.reason, "Reconcile", o.message)
+	}
+	return nil
+}
+
+// logOutcome logs a scrubbed outcome. A Stack's failure is not an error of the operator.
+func logOutcome(ctx context.Context, stack *v1alpha1.Stack, o outcome) {
+	fields := []any{"outcome", o.label, "reason", cmp.Or(o.reason, readyReason(&stack.Status)), "generation", stack.Generation}
+	switch {
+	case o.failed != nil:
+		fields = append(fields, "error", o.message, "class", o.failed.Class.String(), "node", o.failed.Node)
+		if o.delay > 0 {
+			fields = append(fields, "retryIn", o.delay.Round(time.Second))
+		}
+	case o.message != "":
+		fields = append(fields, "message", o.message)
+	}
+	ctrl.LoggerFrom(ctx).Info("reconciled", fields...)
 }
 
 // tells reports whether a change of status is worth an event: a retry that failed as
