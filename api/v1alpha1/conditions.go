@@ -80,6 +80,8 @@ const (
 	EventSuspended              = ReasonSuspended
 	EventOrphaned               = "Orphaned"
 	EventDestroyed              = "Destroyed"
+	// EventApproved: a run started under an approval; the note names digest and field manager.
+	EventApproved = "Approved"
 	// EventPurged: a partition that nobody owns was forgotten, and its local files deleted.
 	EventPurged = "Purged"
 	// EventPurgeRefused: what a request to purge names is not purged; the note says why.

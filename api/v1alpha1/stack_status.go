@@ -87,7 +87,7 @@ type StackArtifact struct {
 }
 
 // PlanDecision is what became of a plan.
-// +kubebuilder:validation:Enum=Pending;Approved;Applied;Superseded
+// +kubebuilder:validation:Enum=Pending;NotRequired;Blocked;Approved;Applied;Superseded
 type PlanDecision string
 
 // What became of a plan.
@@ -96,6 +96,10 @@ const (
 	PlanApproved   PlanDecision = "Approved"
 	PlanApplied    PlanDecision = "Applied"
 	PlanSuperseded PlanDecision = "Superseded"
+	// PlanNotRequired: the plan needs no approval, and is not applied yet.
+	PlanNotRequired PlanDecision = "NotRequired"
+	// PlanBlocked: a mandatory policy objects, and no approval lets the plan run.
+	PlanBlocked PlanDecision = "Blocked"
 )
 
 // StackPlan is a plan in short. The ConfigMap "<stack>-plan" shows the whole.

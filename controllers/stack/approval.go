@@ -131,10 +131,19 @@ func usedUnder(record *state.PlanRecord, given string) bool {
 
 // awaited is the digest of the plan that a status shows as waiting or running.
 func awaited(status *v1alpha1.StackStatus) string {
-	if p := status.Plan; p != nil && (p.Decision == v1alpha1.PlanPending || p.Decision == v1alpha1.PlanApproved) {
+	if p := status.Plan; p != nil && p.Decision != v1alpha1.PlanApplied && p.Decision != v1alpha1.PlanSuperseded {
 		return p.Digest
 	}
 	return ""
+}
+
+// lastPending is awaited, or the digest of the plan that waited until a configuration that could
+// not be planned took it out of status.
+func lastPending(status *v1alpha1.StackStatus, recorded *state.PlanRecord) string {
+	if status.Plan == nil && recorded != nil && recorded.Status == state.PlanPlanned {
+		return recorded.ChangesetDigest
+	}
+	return awaited(status)
 }
 
 var digestPattern = regexp.MustCompile(`^` + digestPrefix + `[0-9a-f]{64}$`)

@@ -87,7 +87,7 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 	}
 	plan, err := r.Engine.PlanDestroy(ctx, engine.PlanDestroyRequest{Snapshot: snapshot, Secrets: sc.session})
 	if err != nil {
-		return refused(err, stageDestroy)
+		return r.withoutPlan(ctx, sc, refused(err, stageDestroy))
 	}
 	pl := &planned{current: current, plan: plan}
 	sc.fingerprint.SourceKind, sc.fingerprint.Revision = "deletion", "state"
@@ -102,12 +102,15 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 	if err != nil {
 		return refused(err, stageDestroy)
 	}
-	v := r.judge(sc, approvalNeeded(requiredApproval(sc.stack), record.Summary.Destructive, true), record)
+	v := r.judge(sc, approvalNeeded(requiredApproval(sc.stack), record.Summary.Destructive, true), current, record)
 	if !v.mayRun() {
 		return r.wait(ctx, sc, pl, record, v)
 	}
 	if v != verdictApproved && sc.staysCancelled() {
 		return outcome{label: labelStalled, kept: true, concluded: concludedStalled}
+	}
+	if err := r.showBeforeRun(ctx, sc, pl, record, v); err != nil {
+		return refused(err, stageDestroy)
 	}
 	destroyed := fmt.Sprintf("destroyed %s: %s", counted(len(snapshot.Rows), "resource"), listedNames(slices.Collect(maps.Keys(snapshot.Rows))))
 	limit, err := r.roomForRun(ctx, sc, pl)

@@ -27,6 +27,9 @@ func (r *Reconciler) checkHead(ctx context.Context, n *run) error {
 	if why := headChange(n, live); why != "" {
 		return staleHead(why)
 	}
+	if n.verdict == verdictApproved {
+		n.approvedVia = approvalManagers(live)
+	}
 	if n.operation == operationDestroy {
 		return nil // it is planned from state alone
 	}
@@ -82,6 +85,7 @@ func (r *Reconciler) checkRecord(ctx context.Context, n *run) error {
 		return staleHead("the plan was superseded")
 	}
 	n.started, n.scope.ran = true, true
+	r.reportApproval(ctx, n)
 	return nil
 }
 

@@ -334,7 +334,8 @@ func TestFailedRunIsTriedAgain(t *testing.T) {
 	if !strings.Contains(message(s), "the disk is away") {
 		t.Errorf("message %q", message(s))
 	}
-	if run := l.view(s)[planview.KeyRun]; !strings.Contains(run, `"ok":false`) {
+	if run := l.view(s)[planview.KeyRun]; !strings.Contains(run, `"ok":false`) || !strings.Contains(run, `"nodes":[{"action":"failed"`) ||
+		s.Status.Plan.Decision != v1alpha1.PlanNotRequired {
 		t.Errorf("run.json %s", run)
 	}
 	l.eventually(func(g gomega.Gomega) { g.Expect(l.read(s).Status.Failure.Count).To(gomega.BeNumerically(">", 1)) })

@@ -296,8 +296,8 @@ func applied(resources int32, warnings []string, text string) outcome {
 	return o
 }
 
-// waiting is the outcome of a plan that may not run yet. given is the approval, as a
-// token, and superseded the digest of an approved plan that this one took the place of,
+// waiting is the outcome of a plan that may not run yet. given is the approval
+// annotation, and superseded the digest of an approved plan that this one took the place of,
 // "" if there is none.
 func waiting(v verdict, plan *v1alpha1.StackPlan, given, superseded string) outcome {
 	o := outcome{
@@ -315,17 +315,16 @@ func waiting(v verdict, plan *v1alpha1.StackPlan, given, superseded string) outc
 		b.WriteString("; the annotation that is there was used or void before: take it off first")
 	case verdictEarly:
 		fmt.Fprintf(&b, "; the approval that is there is for plan %s and waits for it", short(given))
+	case verdictMismatch, verdictWaiting:
+		if why := malformedApproval(given); why != "" {
+			b.WriteString("; " + why)
+		}
 	default:
 	}
 	o.message = clip.Message(b.String())
 	o.event = notice.Normal(o.reason, "Plan", o.message)
-	switch {
-	case v == verdictEarly:
-		o.event = notice.Warning(v1alpha1.EventApprovalDigestMismatch, "Approve", clip.Message(fmt.Sprintf(
-			"the approval is for plan %s and waits for it; pending is %s", given, plan.Digest)))
-	case v == verdictMismatch && superseded == "":
-		o.event = notice.Warning(v1alpha1.EventApprovalDigestMismatch, "Approve", clip.Message(fmt.Sprintf(
-			"the approval is not the full digest of a plan, \"sha256:\" and 64 hex digits, and approves nothing; pending is %s", plan.Digest)))
+	if v == verdictEarly || v == verdictMismatch && superseded == "" && isDigest(given) {
+		o.event = notice.Warning(v1alpha1.EventApprovalDigestMismatch, "Approve", o.message)
 	}
 	return o
 }

@@ -8,11 +8,8 @@ import (
 	"strconv"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planstore"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
@@ -269,7 +266,7 @@ func (r *Reconciler) idle(ctx context.Context, sc *scope, pl *planned, record *s
 	o := sc.unlessSecretsMissing(steady(sc.found.state.Resources, sc.warnings))
 	r.mark(ctx, sc, pl.plan)
 	waited := awaited(&sc.stack.Status)
-	if waited == "" {
+	if waited == "" && !r.Views.Outdated(ctx, sc.stack) {
 		return o
 	}
 	digest, err := pl.plan.ChangesetDigest()
@@ -289,13 +286,14 @@ func (r *Reconciler) idle(ctx context.Context, sc *scope, pl *planned, record *s
 
 // wait is the outcome of a plan that may not run yet.
 func (r *Reconciler) wait(ctx context.Context, sc *scope, pl *planned, record *state.PlanRecord, v verdict) outcome {
-	r.show(ctx, sc, planview.View{Digest: record.ChangesetDigest, Plan: pl.plan})
+	r.show(ctx, sc, planview.View{Digest: record.ChangesetDigest, Plan: pl.plan, Waiting: true})
 	sc.found.plan = planStatus(record, v1alpha1.PlanPending)
 	superseded := sc.found.approval.superseded
 	if superseded == "" {
 		superseded = stillTold(&sc.stack.Status, sc.approval, record.ChangesetDigest)
 	}
-	return waiting(v, sc.found.plan, sc.approval, superseded)
+	o := waiting(v, sc.found.plan, approvalOf(sc.stack), superseded)
+	return o.with("; " + sc.howToRead())
 }
 
 // stillTold is the digest of a superseded plan that status tells of: the same plan
@@ -305,22 +303,6 @@ func stillTold(was *v1alpha1.StackStatus, given, digest string) string {
 		return given
 	}
 	return ""
-}
-
-// show publishes the plan view. A view that cannot be written stops nothing: the same
-// text stands in the state store. One that only a person can make room for is told once.
-func (r *Reconciler) show(ctx context.Context, sc *scope, view planview.View) {
-	err := r.Views.Publish(ctx, sc.stack, view)
-	switch {
-	case err == nil:
-	case errors.Is(err, planview.ErrForeign):
-		if note := clip.Message(said(err)); r.memory.told.IsNew(sc.key(), v1alpha1.EventPlanViewNotOwned, note) {
-			r.emit(sc.stack, notice.Warning(v1alpha1.EventPlanViewNotOwned, "Plan", note))
-		}
-	default:
-		sc.unshown = true
-		ctrl.LoggerFrom(ctx).Error(err, "cannot publish the plan view")
-	}
 }
 
 func planStatus(record *state.PlanRecord, decision v1alpha1.PlanDecision) *v1alpha1.StackPlan {

@@ -39,7 +39,7 @@ import (
 // +kubebuilder:rbac:groups=atlantide.io,resources=stacks,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups=atlantide.io,resources=stacks/status,verbs=patch
 // +kubebuilder:rbac:groups=atlantide.io,resources=stacks/finalizers,verbs=update
-// +kubebuilder:rbac:groups="",resources=configmaps,verbs=get;list;watch;create;patch
+// +kubebuilder:rbac:groups="",resources=configmaps,verbs=get;list;watch
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 // +kubebuilder:rbac:groups="",resources=namespaces,resourceNames=kube-system,verbs=get
 // +kubebuilder:rbac:groups=coordination.k8s.io,namespace=atlantide-system,resources=leases,verbs=get;create;update;patch;delete
@@ -60,7 +60,7 @@ type Reconciler struct {
 	Engine Engine
 	Store  state.OperatorStore
 	Leases Leases
-	Views  Views
+	Views  *planview.Publisher
 
 	Secrets Secrets
 
@@ -111,11 +111,6 @@ type Leases interface {
 	Delete(ctx context.Context, stack types.NamespacedName, uid types.UID) error
 }
 
-// Views shows plans to people.
-type Views interface {
-	Publish(ctx context.Context, stack *v1alpha1.Stack, view planview.View) error
-}
-
 // Secrets are the Secrets of Stacks and the operator's own keys.
 type Secrets interface {
 	// Open begins what one reconcile of a Stack sees of them.
@@ -164,6 +159,7 @@ type scope struct {
 	room        *room            // that is reserved; nil = none
 	ran         bool             // a plan was started
 	survey      string           // of what a run left that ended without a word; "" without one
+	viewErr     error            // why the last view could not be published
 	// unshown says that a view could not be published, unrecorded that what became of a
 	// run could not be written down or read back. Neither changes an outcome; such a
 	// reconcile is not remembered, so that the next one tries again.
@@ -209,6 +205,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 // steps is the order of a reconcile (operator.md 1.8). Each step that returns says why
 // nothing after it may happen.
 func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
+	r.reportMalformedApproval(sc)
 	// Deletion comes before everything else, suspend included.
 	if !sc.stack.DeletionTimestamp.IsZero() {
 		return r.delete(ctx, sc)
@@ -238,7 +235,7 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	}
 	pl, err := r.plan(ctx, sc)
 	if err != nil {
-		return r.planFailed(sc, err)
+		return r.withoutPlan(ctx, sc, r.planFailed(sc, err))
 	}
 	// That an approval was used outlives the record that shows it.
 	if err := r.echoUsed(ctx, sc); err != nil {
@@ -247,11 +244,11 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	// What is planned is recorded before it is shown or decided on (O-1).
 	record, err := r.record(ctx, sc, pl)
 	if err != nil {
-		return refused(err, stagePlan)
+		return r.withoutPlan(ctx, sc, refused(err, stagePlan))
 	}
 	// A run that only brings rows in line has an empty changeset: there is nothing to approve.
 	needed := pl.plan.HasChanges() && approvalNeeded(requiredApproval(sc.stack), record.Summary.Destructive, false)
-	v := r.judge(sc, needed, record)
+	v := r.judge(sc, needed, pl.current, record)
 	if record.Status != state.PlanPlanned {
 		return r.idle(ctx, sc, pl, record)
 	}
@@ -266,14 +263,17 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	if v != verdictApproved && sc.staysCancelled() {
 		return outcome{label: labelStalled, kept: true, concluded: concludedStalled}
 	}
+	if err := r.showBeforeRun(ctx, sc, pl, record, v); err != nil {
+		return refused(err, stagePlan)
+	}
 	return r.apply(ctx, sc, pl, record, v)
 }
 
 // judge asks for the verdict on the recorded plan. What it means for the approval
 // stands whatever comes next: the plan is the current one.
-func (r *Reconciler) judge(sc *scope, needed bool, record *state.PlanRecord) verdict {
+func (r *Reconciler) judge(sc *scope, needed bool, previous, record *state.PlanRecord) verdict {
 	a := approval{
-		given: sc.approval, handled: sc.stack.Status.LastHandledApproval, pending: awaited(&sc.stack.Status),
+		given: sc.approval, handled: sc.stack.Status.LastHandledApproval, pending: lastPending(&sc.stack.Status, previous),
 		early: sc.stack.Status.EarlyApproval, used: sc.used, now: r.Now(),
 	}
 	sc.found.approval = &handledApproval{
@@ -342,6 +342,8 @@ func (r *Reconciler) unchanged(ctx context.Context, sc *scope) (outcome, bool) {
 	case sc.found.request != sc.stack.Status.LastHandledReconcileAt && (seen.concluded.stalled() || !seen.Due.IsZero()):
 		return outcome{}, false
 	case seen.Due.Passed(r.Now()):
+		return outcome{}, false
+	case r.Views.Changed(ctx, sc.key()):
 		return outcome{}, false
 	case seen.status != statusHash(&sc.stack.Status): // somebody else wrote it
 		return outcome{}, false

@@ -66,11 +66,13 @@ type run struct {
 	interrupt context.CancelCauseFunc
 	ended     func() error    // why it was told to end; nil = it was not
 	after     *state.Snapshot // what is recorded at its end; nil = not known
+
+	approvedVia string // field managers of the approval annotation
 }
 
 func (r *Reconciler) begin(sc *scope, pl *planned, record *state.PlanRecord, v verdict, operation string) *run {
 	n := &run{scope: sc, planned: pl, record: record, verdict: v, operation: operation}
-	decision := v1alpha1.PlanPending
+	decision := v1alpha1.PlanNotRequired
 	if v.approved() {
 		decision = v1alpha1.PlanApproved
 	}
@@ -103,7 +105,7 @@ func (r *Reconciler) announce(ctx context.Context, n *run, fence model.Fence) {
 		reason: v1alpha1.ReasonProgressing, message: "plan " + sc.found.plan.Text + " is being applied",
 		abnormal: condition.True(v1alpha1.ConditionReconciling), again: retry.Poll,
 	}
-	if sc.stack.Status.ObservedGeneration != sc.stack.Generation {
+	if sc.stack.Status.ObservedGeneration != sc.stack.Generation || n.verdict.approved() {
 		o.ready = metav1.ConditionUnknown
 	}
 	if n.operation == operationDestroy {
@@ -169,7 +171,7 @@ func (r *Reconciler) recordResult(ctx context.Context, n *run, result *engine.Re
 	if n.started && result != nil && result.Plan != nil && !going {
 		view := planview.View{Digest: n.record.ChangesetDigest, Plan: result.Plan, Report: result.Report}
 		if runErr != nil {
-			view.Failed = describe(runErr)
+			view.Failed, view.FailedNodes = describe(runErr), planview.FailedNodes(runErr)
 		}
 		sc.warn(view.Plan)
 		r.show(ctx, sc, view)

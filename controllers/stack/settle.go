@@ -24,6 +24,7 @@ type findings struct {
 	purge       string // the request to purge that was acted on, as a token
 	approval    *handledApproval
 	idle        bool // nothing is pending, so a pending plan is superseded
+	noPlan      bool // the configuration could not be planned, so no plan is shown
 	unlocked    bool // the run that status shows the lock of has ended
 	suspended   bool // nothing was planned, because of spec.suspend
 }
@@ -56,8 +57,12 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 	if f.idle && awaited(&next) != "" {
 		next.Plan.Decision = v1alpha1.PlanSuperseded
 	}
+	if f.noPlan {
+		next.Plan = nil
+	}
 	if f.unlocked {
 		next.Lock = nil
+		retractProgress(&next, "the run ended without a result; what is left is planned when the Stack is resumed")
 	}
 	if f.suspended {
 		showSuspended(&next, stack.Generation, now)
@@ -87,6 +92,9 @@ func conditions(next *v1alpha1.StackStatus, generation int64, o outcome, now tim
 	if o.reason == v1alpha1.ReasonStateUnavailable {
 		report.Ready = readyWithoutStore(next.Conditions)
 	}
+	if o.reason == v1alpha1.ReasonLeaseHeld {
+		retractProgress(next, "waits for the lock of an earlier run; if its process died, what is left is planned when the lock expires")
+	}
 	report.Apply(&next.Conditions, v1alpha1.AbnormalConditions(), generation, now)
 }
 
@@ -105,6 +113,16 @@ func showSuspended(next *v1alpha1.StackStatus, generation int64, now time.Time) 
 	}
 	if next.Failure != nil {
 		next.Failure.NextRetryTime = nil
+	}
+}
+
+// retractProgress replaces the messages that say that a run is under way, for a process that
+// does not run it.
+func retractProgress(status *v1alpha1.StackStatus, message string) {
+	for i := range status.Conditions {
+		if c := &status.Conditions[i]; c.Reason == v1alpha1.ReasonProgressing || c.Reason == v1alpha1.ReasonDestroying {
+			c.Message = message
+		}
 	}
 }
 

@@ -67,7 +67,9 @@ func (r *Reconciler) delayAfter(sc *scope, o outcome) time.Duration {
 		count = next.Count
 	}
 	after := schedule.Delay(o.again, count)
-	if first := schedule.Delay(retry.Backoff, 1); sc.unrecorded && (after == 0 || after > first) || sc.unshown && after == 0 {
+	// What is missing is written again soon; a view that nobody waits for can take the interval.
+	hurry := sc.unrecorded || sc.unshown && (after == 0 || o.concluded == concludedWaiting)
+	if first := schedule.Delay(retry.Backoff, 1); hurry && (after == 0 || after > first) {
 		after = first
 	}
 	if after > retry.SoonDelay {
@@ -79,6 +81,7 @@ func (r *Reconciler) delayAfter(sc *scope, o outcome) time.Duration {
 // forget ends what is remembered of a Stack that is gone.
 func (r *Reconciler) forget(key types.NamespacedName) {
 	r.memory.drop(key)
+	r.Views.Forget(key)
 	r.status.Forget(key)
 	r.compilations.drop(key)
 	r.needs.drop(key)

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
@@ -26,8 +27,8 @@ const indexSource = "spec.source"
 const controllerName = "stack"
 
 // SetupWithManager registers the reconciler and what wakes it: a Stack whose spec, a
-// request annotation or deletion mark changed, an object that a Stack is made from,
-// and the end of a Stack whose names another one waits for. Sources are watched by
+// request annotation or deletion mark changed, an object that a Stack is made from, the view of
+// a waiting plan, and the end of a Stack whose names another one waits for. Sources are watched by
 // their metadata alone; their content is read when it is needed.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options controller.Options) error {
 	index := mgr.GetFieldIndexer()
@@ -47,7 +48,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options controller.Optio
 	watches := ctrl.NewControllerManagedBy(mgr).
 		Named(controllerName).
 		WithOptions(options).
-		Watches(&v1alpha1.Stack{}, r.stackEvents())
+		Watches(&v1alpha1.Stack{}, r.stackEvents()).
+		WatchesMetadata(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(r.Views.WaitingOn))
 	for _, kind := range source.WatchedKinds() {
 		watched := &metav1.PartialObjectMetadata{}
 		watched.SetGroupVersionKind(kind)

@@ -543,6 +543,8 @@ spec:
                     description: Decision is what became of the plan.
                     enum:
                     - Pending
+                    - NotRequired
+                    - Blocked
                     - Approved
                     - Applied
                     - Superseded
