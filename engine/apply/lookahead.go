@@ -17,6 +17,7 @@ import (
 // an update or a delete casts doubt on a healthy resource, and is written at the last moment.
 type lookahead struct {
 	resolving sync.Mutex // one at a time: the size of inputs is known only afterwards
+	failed    sync.Once  // a commit that many nodes share is reported for one
 
 	mu       sync.Mutex
 	uncalled []string // written ahead, and then the run stopped
@@ -39,23 +40,25 @@ func lookaheadFor(parallelism int) int {
 
 func heavy(values map[string]any) bool { return model.HeapSize(values) > maxWaitingBytes }
 
-// create runs a planned create. Whatever fails early is reported when it is the node's turn.
+// create runs a planned create. Inputs that are wrong are reported when it is the node's turn; a
+// write that fails stops the run at once.
 func (l *lookahead) create(t *task, c *plan.Change) error {
 	inputs, row := l.prepare(t, c)
 	if row == nil {
 		return t.node(c, t.create)
 	}
 	err := t.journal.writeAhead(row, nil)
-	if !t.slot.Wait() {
+	if err != nil {
+		l.failed.Do(func() { err = t.fail(c, err) })
+	}
+	if err != nil || !t.slot.Wait() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.uncalled = append(l.uncalled, row.ID)
-		return nil
+		return err
 	}
 	return t.node(c, func(ctx context.Context, c *plan.Change) error {
-		if err == nil {
-			err = t.caller.make(ctx, row, inputs, nil, t.journal.recentlyProved())
-		}
+		err := t.caller.make(ctx, row, inputs, nil, t.journal.recentlyProved())
 		return t.done(row, err, &t.ledger.report.Created, undo{kind: undoCreated, node: c.Desired})
 	})
 }
@@ -63,9 +66,12 @@ func (l *lookahead) create(t *task, c *plan.Change) error {
 // prepare gives the inputs and the row of a node that is to be written ahead of its slot; no row
 // for one that is not.
 func (l *lookahead) prepare(t *task, c *plan.Change) (map[string]any, *state.Row) {
-	// Of an untraceable type, every row that a crash leaves is reported as a possible leak.
-	schema := t.Schemas.Type(c.Desired.Type)
-	if t.slot.Held() || sourceRow(t.plan.Snapshot, c.NodeID) != nil || schema == nil || schema.Untraceable || heavy(c.Desired.Properties) {
+	if t.slot.Held() || sourceRow(t.plan.Snapshot, c.NodeID) != nil || heavy(c.Desired.Properties) {
+		return nil, nil
+	}
+	// What a crash leaves must be easy to tell from a create that was called. It is not for an
+	// untraceable type, nor by inputs whose secret may be gone when the row is destroyed.
+	if schema := t.Schemas.Type(c.Desired.Type); schema == nil || schema.Untraceable || model.HoldsSecret(c.Desired.Properties) {
 		return nil, nil
 	}
 	l.resolving.Lock()

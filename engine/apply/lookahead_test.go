@@ -3,6 +3,7 @@ package apply_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -226,6 +227,32 @@ func TestNoCallStartsDuringAnOutage(t *testing.T) {
 		off.Store(false)
 		if err := wait(); err != nil {
 			t.Fatal(err)
+		}
+	})
+}
+
+// fillingStore has room for the nodes n000 to n003 alone.
+type fillingStore struct{ state.Writer }
+
+func (s fillingStore) Commit(ctx context.Context, p string, f model.Fence, batch state.Batch) error {
+	if len(batch.PutRows) > 0 && model.LocalName(batch.PutRows[0].ID) > "n003" {
+		return state.ErrUnwritable
+	}
+	return s.Writer.Commit(ctx, p, f, batch)
+}
+
+func TestFailedLookaheadDoesNotWaitForASlot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBench(t)
+		b.writer = fillingStore{b.store}
+		resume := b.holdCalls(nil)
+		wait := b.applyPaused(crowd(applytest.Thing, 20, "1"))
+		if !slices.ContainsFunc(b.events, func(e apply.Event) bool { return e.Phase == "node_fail" }) {
+			t.Error("the failure is not told while the slots are taken")
+		}
+		resume()
+		if e := failureOf(t, wait(), model.StateError, "could not be written"); len(e.AlsoFailed) > 0 || len(b.world.calls) != 4 {
+			t.Errorf("also failed: %v, calls %q", e.AlsoFailed, b.world.calls)
 		}
 	})
 }

@@ -56,6 +56,11 @@ func (t *task) timed(c *plan.Change, work func(ctx context.Context, c *plan.Chan
 	if t.goneEarly(c) {
 		err = goneAlready(err, oldHalf(c))
 	}
+	return t.fail(c, err)
+}
+
+// fail notes and tells the failure of a node.
+func (t *task) fail(c *plan.Change, err error) error {
 	e := *asError(err)
 	if e.NodeID == "" {
 		e.NodeID = c.NodeID

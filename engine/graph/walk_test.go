@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -13,6 +14,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/atlantide-org/atlantide-operator/engine/graph"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
@@ -208,4 +210,50 @@ func TestWalkThatCompletedIsNotCancelled(t *testing.T) {
 	if err != nil {
 		t.Errorf("error %v; everything was done", err)
 	}
+}
+
+// Whoever releases early or fails, and with or without a slot: both limits hold, a node comes after
+// all that it depends on has returned, and the walk ends.
+func TestPipelineLaws(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		g := build(t, dag(t))
+		slots, ahead := rapid.IntRange(1, 3).Draw(t, "slots"), rapid.IntRange(0, 4).Draw(t, "ahead")
+		fate := map[string]int{}
+		for _, id := range g.IDs() {
+			fate[id] = rapid.IntRange(0, 20).Draw(t, id)
+		}
+		var atWork, holding, finished atomic.Int64
+		var done sync.Map
+		err := g.Pipeline(context.Background(), slots, ahead, false, func(id string, slot *graph.Slot) error {
+			defer atWork.Add(-1)
+			if atWork.Add(1) > int64(slots+ahead) {
+				t.Errorf("%s is one too many at work", id)
+			}
+			for _, up := range g.Deps(id) {
+				if _, ok := done.Load(up); !ok {
+					t.Errorf("%s began before %s was done", id, up)
+				}
+			}
+			if fate[id] == 20 {
+				return errors.New("broken")
+			}
+			if !slot.Wait() {
+				return nil
+			}
+			if holding.Add(1) > int64(slots) {
+				t.Errorf("%s has a slot too many", id)
+			}
+			runtime.Gosched()
+			holding.Add(-1)
+			if fate[id]%2 == 0 {
+				slot.Release()
+				runtime.Gosched()
+			}
+			done.Store(id, finished.Add(1))
+			return nil
+		})
+		if all := finished.Load() == int64(len(fate)); all != (err == nil) {
+			t.Errorf("%d of %d finished, error %v", finished.Load(), len(fate), err)
+		}
+	})
 }
