@@ -102,7 +102,8 @@ func (t *task) collapse(c *plan.Change, row *state.Row) error {
 		t.ledger.report.Noop = append(t.ledger.report.Noop, c.NodeID)
 		t.ledger.undos = append(t.ledger.undos, undo{id: c.NodeID, kind: undoRow, prior: prior})
 	})
-	return t.confirm(state.Batch{PutRows: []*state.Row{row}})
+	t.yield(row)
+	return t.journal.commit(state.Batch{PutRows: []*state.Row{row}})
 }
 
 // rewrite brings the row of an unchanged node in line with the config, without a call
@@ -117,7 +118,8 @@ func (t *task) rewrite(_ context.Context, c *plan.Change) error {
 	if err != nil {
 		return err
 	}
-	return t.confirm(state.Batch{PutRows: []*state.Row{row}})
+	t.yield(row)
+	return t.journal.commit(state.Batch{PutRows: []*state.Row{row}})
 }
 
 // sync does the same, in one write, for the nodes of which only columns that no plan

@@ -36,11 +36,6 @@ type journal struct {
 // what a provider did must be recorded. The rows are copied, so that a caller may go
 // on changing them.
 func (j *journal) commit(batch state.Batch) error {
-	if !batch.Ahead {
-		if err := j.sessions.flush(batch.PutRows); err != nil {
-			return err
-		}
-	}
 	if err := j.control.check(); err != nil {
 		return err
 	}
@@ -67,6 +62,18 @@ func (j *journal) commit(batch state.Batch) error {
 		j.unwritable.Store(true)
 	}
 	return stateError(err)
+}
+
+// confirm writes the row of a create or an update that succeeded, and others with it, once its
+// provider has made that durable. Otherwise the row is left to be created, with its outputs.
+func (j *journal) confirm(row *state.Row, others ...*state.Row) error {
+	err := j.sessions.flush(j.control.writes, row)
+	if err == nil {
+		return j.commit(state.Batch{PutRows: append([]*state.Row{row}, others...)})
+	}
+	unconfirmed := *row
+	unconfirmed.Status = state.StatusCreating
+	return j.alongside(err, state.Batch{PutRows: append([]*state.Row{&unconfirmed}, others...)})
 }
 
 // noStore reports whether a write failed for the store and not for what was written.

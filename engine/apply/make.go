@@ -218,7 +218,8 @@ func (t *task) done(row *state.Row, err error, list *[]string, u undo) error {
 		t.ledger.undos = append(t.ledger.undos, u)
 		*list = append(*list, row.ID)
 	})
-	if err := t.confirm(state.Batch{PutRows: []*state.Row{row}}); err != nil || t.Retain == nil {
+	t.yield(row)
+	if err := t.journal.confirm(row); err != nil || t.Retain == nil {
 		return err
 	}
 	if err := t.Retain(t.control.stopped, model.HeapSize(row.Outputs)); err != nil {

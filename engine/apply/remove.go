@@ -65,7 +65,8 @@ func (t *task) delete(ctx context.Context, c *plan.Change) error {
 		t.ledger.gone[row.ID] = true
 		t.ledger.report.Deleted = append(t.ledger.report.Deleted, row.ID)
 	})
-	return t.confirm(state.Batch{DeleteRows: []string{row.ID}})
+	t.yield(row)
+	return t.journal.commit(state.Batch{DeleteRows: []string{row.ID}})
 }
 
 // settle destroys an old half that an earlier run left behind and reports it as a

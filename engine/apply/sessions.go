@@ -68,21 +68,16 @@ func (s *sessions) open(ctx context.Context, name string) (*model.Session, error
 	return cmp.Or(session, &model.Session{}), nil
 }
 
-// flush makes durable what the providers of rows have done so far. One that is not open has
-// done nothing.
-func (s *sessions) flush(rows []*state.Row) error {
-	for _, row := range rows {
-		s.mu.Lock()
-		opened := s.opened[row.Provider]
-		s.mu.Unlock()
-		if opened == nil || row.Status != state.StatusCreated {
-			continue
-		}
-		if session, _ := opened(); session != nil && session.Flush != nil {
-			if err := session.Flush(); err != nil {
-				return model.Errorf(model.ProviderError, model.ClassOf(err), "%s could not be made durable and is not confirmed: %w", row.ID, err)
-			}
-		}
+// flush makes durable what the provider of a row has done so far.
+func (s *sessions) flush(ctx context.Context, row *state.Row) error {
+	session, err := s.get(ctx, row.Provider)
+	if err != nil || session.Flush == nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
+	defer cancel()
+	if _, _, err := within(ctx, s.grace, func(ctx context.Context) (any, error) { return nil, session.Flush(ctx) }); err != nil {
+		return model.Errorf(model.ProviderError, model.ClassOf(err), "%s could not be made durable and is not confirmed: %w", row.ID, err)
 	}
 	return nil
 }

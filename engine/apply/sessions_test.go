@@ -256,14 +256,14 @@ func TestNothingIsConfirmedWithoutFlush(t *testing.T) {
 		b.mustApply(from)
 		b.adjust = func(r *apply.Run) {
 			r.Provider = b.opening(func(_ model.Settings, _ model.Credentials, s *model.Session) error {
-				s.Flush = func() error { return errBroken }
+				s.Flush = func(context.Context) error { panic("no disk") }
 				return nil
 			})
 		}
 		_, err := b.apply([]ir.Node{thing("a", "k", "1")})
 		wantError(t, err, model.ProviderError, "could not be made durable")
-		if len(apply.InFlight(b.snapshot())) != 1 {
-			t.Errorf("%s: the row is confirmed", reason)
+		if row := b.snapshot().Rows["s:test.Thing:a"]; row.Status != state.StatusCreating || row.Outputs["id"] == nil {
+			t.Errorf("%s: row %+v, want it unconfirmed and with its outputs", reason, row)
 		}
 	}
 }

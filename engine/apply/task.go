@@ -3,7 +3,6 @@ package apply
 import (
 	"context"
 	"maps"
-	"slices"
 
 	"github.com/atlantide-org/atlantide-operator/engine/graph"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
@@ -80,11 +79,10 @@ func (t *task) goneEarly(c *plan.Change) bool {
 	return t.ledger.early[c.NodeID] != nil && (t.ledger.tried[c.NodeID] || t.plan.OnFailure != plan.OnFailureRollback)
 }
 
-// confirm makes the last write of a node. The slot is passed on first, so that the next call
-// need not wait for the store, unless the node holds too much memory to wait in a crowd.
-func (t *task) confirm(batch state.Batch) error {
-	if !slices.ContainsFunc(batch.PutRows, func(row *state.Row) bool { return heavy(row.Properties) || heavy(row.Outputs) }) {
+// yield passes the slot on before the last write of a node, so that the next call need not wait
+// for the store. A node with a large row keeps it: not many of those may wait at once.
+func (t *task) yield(row *state.Row) {
+	if !heavy(row.Properties) && !heavy(row.Outputs) {
 		t.slot.Release()
 	}
-	return t.journal.commit(batch)
 }

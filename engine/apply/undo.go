@@ -119,7 +119,7 @@ func (s *saga) undoUpdate(ctx context.Context, u undo, proved bool) error {
 	if s.rotated(u.prior) {
 		row.InputHash = ""
 	}
-	return s.journal.commit(state.Batch{PutRows: []*state.Row{&row}})
+	return s.journal.confirm(&row)
 }
 
 // rotated reports whether a recorded half holds a secret that is another one by now. What an
@@ -209,12 +209,12 @@ func (s *saga) revive(ctx context.Context, u undo, row *state.Row, inputs map[st
 		row.InputHash = ""
 	}
 	s.restored[u.id] = row.Outputs
-	batch := state.Batch{PutRows: []*state.Row{row}}
+	var stale []*state.Row
 	same := s.sameOutputs(u.prior, row.Outputs)
 	if !same {
-		batch.PutRows = append(batch.PutRows, s.staleDependents(u.id)...)
+		stale = s.staleDependents(u.id)
 	}
-	if err := s.journal.commit(batch); err != nil {
+	if err := s.journal.confirm(row, stale...); err != nil {
 		return err
 	}
 	s.remade[u.id] = !same

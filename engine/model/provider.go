@@ -23,9 +23,10 @@ type Session struct {
 	// Accounts are those that the run may reach, by alias; "" is the default one. A resource
 	// chooses by its AliasField. nil = the provider has no accounts.
 	Accounts map[string]Account
-	// Flush makes durable what the calls that have returned did; nil = it is durable when they
-	// return. It is called, concurrently, before their results are recorded.
-	Flush func() error
+	// Flush makes durable what creates and updates have done that succeeded so far; nil = it is
+	// durable when they return, as a delete always is. It is called, concurrently, before their
+	// rows are confirmed.
+	Flush func(ctx context.Context) error
 	// Close is called once, when the run ends; may be nil. It must not wait for calls: one that
 	// the run gave up on may still be there (EX-33).
 	Close func()

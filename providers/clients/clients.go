@@ -1,5 +1,5 @@
 // Package clients owns the API clients that a provider keeps from one run to the next, so that
-// connections and tokens are used again and never by another tenant (providers.md 1.10).
+// connections and learned rate limits are used again and never by another tenant (providers.md 1.10).
 //
 // It must never know a particular API.
 package clients
@@ -33,7 +33,8 @@ func New[C any](size int) *Cache[C] {
 }
 
 // Get is the client of a key; build makes one where there is none. Everybody waits for build,
-// so it must do no I/O, and the client must keep nothing that ends with a run.
+// so it must do no I/O, and the client must keep nothing that ends with a run: credentials
+// are handed to it with each request, for they belong to the session.
 func (c *Cache[C]) Get(key Key, build func() C) C {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -2,6 +2,7 @@ package local
 
 import (
 	"cmp"
+	"context"
 	"path"
 	"sync"
 )
@@ -29,7 +30,7 @@ func (f *flusher) renamed(at *place) {
 }
 
 // flush returns when every rename that was noted before it is durable.
-func (f *flusher) flush() error {
+func (f *flusher) flush(context.Context) error {
 	f.mu.Lock()
 	wanted := f.renames
 	f.mu.Unlock()

@@ -24,7 +24,7 @@ func TestFlushFailsForGood(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if err := session.Flush(); err == nil || !strings.Contains(err.Error(), "leads through a link") {
+		if err := session.Flush(t.Context()); err == nil || !strings.Contains(err.Error(), "leads through a link") {
 			t.Errorf("flush: %v", err)
 		}
 	}
