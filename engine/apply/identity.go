@@ -76,3 +76,22 @@ func (res *resolver) identities(left, row *state.Row, inputs map[string]any) (sa
 	}
 	return known, known
 }
+
+// movedIgnored is an immutable field whose changes are ignored and whose reference resolves to
+// something else by now; "" without one. An update with that value would go to another object and
+// leave the recorded one behind (DF-28, X-58).
+func (res *resolver) movedIgnored(c *plan.Change, row *state.Row, inputs map[string]any) string {
+	schema := res.Schemas.Type(row.Type)
+	if schema == nil || row.Kind == model.KindData {
+		return ""
+	}
+	for _, name := range c.Desired.IgnoreChanges {
+		if f := schema.Field(name); f == nil || f.Mutability != model.Immutable || !symbolic(c.Prior.Properties[name]) {
+			continue
+		}
+		if same, sure := plan.SameField(c.Prior, row, name, res.inputsOf(c.Prior), inputs, res.Secrets.Digests); sure && !same {
+			return name
+		}
+	}
+	return ""
+}

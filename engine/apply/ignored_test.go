@@ -6,6 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
 func ignoring(n ir.Node, fields ...string) ir.Node {
@@ -77,4 +78,17 @@ func TestIgnoredReferenceToWhatGoes(t *testing.T) {
 	if diff := cmp.Diff(ref("a", "sum"), row.Properties["value"]); diff != "" {
 		t.Errorf("recorded (-want +got):\n%s", diff)
 	}
+}
+
+// an ignored identity does not follow its reference to another object, in this run or a later one.
+func TestIgnoredIdentityThatMoved(t *testing.T) {
+	b, reader := newBench(t), keyed("b", ref("a", "sum"), "1")
+	b.mustApply([]ir.Node{thing("a", "k", "1"), ignoring(reader, "key")})
+	for range 2 {
+		_, err := b.apply([]ir.Node{thing("a", "k", "2"), ignoring(reader, "key")})
+		wantError(t, err, model.ProviderError, "take the field out of ignore_changes")
+	}
+	b.wantThings(map[string]string{"a": "k=2", "b": "sum(1)=1"})
+	b.mustApply([]ir.Node{thing("a", "k", "2"), reader})
+	b.wantThings(map[string]string{"a": "k=2", "b": "sum(2)=1"})
 }

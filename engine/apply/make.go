@@ -174,6 +174,11 @@ func (t *task) putOff(c *plan.Change) error {
 // what the row recorded, the next plan updates again instead of taking the node for
 // unchanged. The write proves the fence as well (EX-18).
 func (t *task) updateWith(ctx context.Context, c *plan.Change, inputs map[string]any, row *state.Row) error {
+	if field := t.resolver.movedIgnored(c, row, inputs); field != "" {
+		return failed(model.Errorf(model.ProviderError, model.ClassUser,
+			"%s ignores changes of '%s', which cannot change in place, and what that field refers to has another value now; "+
+				"replace the node, or take the field out of ignore_changes", row.ID, field), "update", row)
+	}
 	before, err := t.Secrets.opened(c.Prior)
 	if err != nil {
 		return err
