@@ -16,6 +16,9 @@ func TestWhatAPlanFindsLeftToDo(t *testing.T) {
 	write(t, "shifted.py", shifted)
 	write(t, "swapped.py", head+"File('two', path='2', content='x', lifecycle=Lifecycle(aliases=['three']))\n"+
 		"File('three', path='1', content='x', lifecycle=Lifecycle(aliases=['two']))\n")
+	write(t, "halfway.py", head+"File('spare', path='1', content='x', lifecycle=Lifecycle(aliases=['two']))\n"+
+		"File('two', path='2', content='x', lifecycle=Lifecycle(aliases=['three']))\nNull('n')\n")
+	write(t, "crossed.py", head+"File('three', path='1', content='x', lifecycle=Lifecycle(aliases=['spare']))\nFile('two', path='2', content='x')\nNull('n')\n")
 	write(t, "output.py", shifted+"output('o', 'x')\n")
 	for _, step := range []struct {
 		reason string
@@ -32,6 +35,9 @@ func TestWhatAPlanFindsLeftToDo(t *testing.T) {
 		{"it is recorded", exitOK, []string{"apply", "output.py", "-y"}},
 		{"and done", exitOK, []string{"plan", "output.py", "--detailed-exitcode"}},
 		{"one to retire is something to do as well", exitPending, []string{"plan", "shifted.py", "--detailed-exitcode"}},
+		{"it is retired", exitOK, []string{"apply", "shifted.py", "-y"}},
+		{"a shift is recorded although nothing else is to do", exitOK, []string{"apply", "halfway.py", "-y"}},
+		{"so that a swap over a third name keeps both objects", exitOK, []string{"plan", "crossed.py", "--detailed-exitcode"}},
 		{"everything is known and goes", exitOK, []string{"destroy", "-y"}},
 	} {
 		if stdout, stderr, got := atlantide(t.Context(), step.args...); got != step.code {

@@ -18,6 +18,20 @@ type Moves struct {
 	batch state.Batch
 }
 
+// shifts reports whether a node takes an id that another one gives up. That must be recorded at
+// once: without the aliases, the next config would take the one's row for the other's.
+func (m *Moves) shifts() bool {
+	if m == nil {
+		return false
+	}
+	for _, to := range m.From {
+		if m.From[to] != "" {
+			return true
+		}
+	}
+	return false
+}
+
 // Batch is the one write that records the moves: the state never holds neither id. The
 // caller stamps the rows.
 func (m *Moves) Batch() state.Batch { return m.batch }

@@ -33,9 +33,9 @@ func environmentOf(environment, id string) string {
 	return environment
 }
 
-// Unsynced reports whether any idle node's row is to be brought in line.
+// Unsynced reports whether any idle node's row is to be brought in line, or names shift.
 func (p *Plan) Unsynced() bool {
-	return slices.ContainsFunc(p.Changes, func(c Change) bool { return c.Unsynced() })
+	return p.Moves.shifts() || slices.ContainsFunc(p.Changes, func(c Change) bool { return c.Unsynced() })
 }
 
 // RecordedOrder is what a row keeps of depends_on: the declared edges, sorted, those that
