@@ -88,6 +88,10 @@ func printMove(out screen, from, to string, move *plan.Move) error {
 	if _, err := fmt.Fprint(out, text.String()); err != nil {
 		return err
 	}
+	if move.LeftEnvironment != "" {
+		out.message("warning:", note, "the node is no longer recorded as part of the environment "+oneLine(move.LeftEnvironment)+
+			"; apply the config that declares it next, or the deploy of an artifact for another environment plans to delete it")
+	}
 	if len(move.Stale) > 0 {
 		out.message("warning:", note, "the state alone does not show these dependents to be up to date, so the next plan will change them; "+
 			"an alias in the config may avoid that: "+oneLine(model.Listed(move.Stale, ", ")))

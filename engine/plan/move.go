@@ -19,6 +19,8 @@ type Move struct {
 	// Stale are the dependents whose hash could not be renewed, mostly because they were out of
 	// date already; sorted. The next plan does not take them for unchanged.
 	Stale []string
+	// LeftEnvironment is the environment that the node had, if it has none in its new stack yet.
+	LeftEnvironment string
 }
 
 // NewMove works out the move of a node, with the old half of its unfinished replace. Sealed values
@@ -47,6 +49,9 @@ func NewMove(snapshot *state.Snapshot, from, to string, secrets Secrets) (*Move,
 	if stack := model.StackOf(to); stack != model.StackOf(from) {
 		environment := stackEnvironment(snapshot, stack)
 		for _, row := range halvesOf(m.after, to) {
+			if environment == "" {
+				move.LeftEnvironment = row.Environment
+			}
 			row.Environment = environment
 		}
 	}

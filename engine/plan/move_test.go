@@ -119,6 +119,9 @@ func TestMoveEnvironment(t *testing.T) {
 		}
 		old, to := s.Rows[fileID], tc.stack+":local.File:new"
 		s.Pending[fileID] = &state.PendingDestroy{NodeID: fileID, Row: old}
+		if m, err := plan.NewMove(s, fileID, to, plan.Secrets{}); err != nil || (m.LeftEnvironment == "dev") != (tc.want == "") {
+			t.Errorf("%s: %+v, %v", tc.why, m, err)
+		}
 		move(t, s, fileID, to, plan.Secrets{})
 		if row, half := s.Rows[to].Environment, s.Pending[to].Row.Environment; row != tc.want || half != tc.want || old.Environment != "dev" {
 			t.Errorf("%s: row %q and old half %q, want %q; the original has %q", tc.why, row, half, tc.want, old.Environment)
