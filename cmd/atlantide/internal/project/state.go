@@ -49,6 +49,9 @@ func (p *Project) State(given string, getenv func(string) string) (State, error)
 	}
 	backend, ok := table.text("backend")
 	if !ok {
+		if table["dsn"] != nil || table["schema"] != nil {
+			return s, model.Errorf(model.StateError, model.ClassUser, "[state] in %s has a dsn or a schema and no backend; set backend to '%s', or to '%s' to leave them unused", p.File, BackendPostgres, BackendLocal)
+		}
 		backend = BackendLocal
 	}
 	if given != "" {

@@ -33,6 +33,7 @@ func TestStateSettings(t *testing.T) {
 		{name: "postgres", reason: "the file's DSN beats the environment's", text: "[state]\nbackend = 'postgres'\ndsn = 'postgres://file'\nschema = 's'", env: withDSN, want: State{Backend: BackendPostgres, DSN: "postgres://file", DSNFile: FileName, Schema: "s"}},
 		{name: "a DSN of the environment", reason: "no file has to hold a password", text: "[state]\nbackend = 'postgres'", env: withDSN, want: State{Backend: BackendPostgres, DSN: "postgres://env"}},
 		{name: "no DSN", reason: "T-163 both ways out are named", text: "[state]\nbackend = 'postgres'", env: noEnvironment, refused: "ATLANTIDE_STATE_DSN"},
+		{name: "no backend", reason: "a new local database would be planned against", text: "[state]\ndsn = 'postgres://file'", env: noEnvironment, refused: "no backend"},
 		{name: "an unknown backend", reason: "T-163 value and choice are named", text: "[state]\nbackend = 'etcd'", env: noEnvironment, refused: "'etcd'"},
 		{
 			name: "times", reason: "numbers of either type are seconds", text: "[state]\nlock_ttl = 30\nlock_renew_interval = 2.5\nlock_skew_margin = 0\nnode_timeout = 1.5", env: noEnvironment,
