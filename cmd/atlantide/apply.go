@@ -14,7 +14,6 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
-	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
 // applyCommand is apply, and deploy, which is the apply of an artifact.
@@ -74,8 +73,7 @@ func newDeploy(a *app) *cobra.Command {
 func (c *applyCommand) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.BoolVar(&c.dryRun, "dry-run", false, "end after the plan")
-	flags.StringVar(&c.options.onFailure, "on-failure", plan.OnFailureRollback, "when something fails, undo what was done (`MODE` rollback), or leave it (halt)")
-	completeFrom(cmd, "on-failure", func() []string { return []string{plan.OnFailureRollback, plan.OnFailureHalt} })
+	c.options.registerOnFailure(cmd)
 	c.run.register(cmd)
 	c.view.register(cmd)
 	c.format.registerJSON(cmd)
@@ -83,8 +81,8 @@ func (c *applyCommand) register(cmd *cobra.Command) {
 
 func (c *applyCommand) check() error {
 	c.options.secrets = secretsCheck
-	if on := c.options.onFailure; on != plan.OnFailureRollback && on != plan.OnFailureHalt {
-		return notOneOf("--on-failure", on, []string{plan.OnFailureRollback, plan.OnFailureHalt})
+	if err := c.options.check(); err != nil {
+		return err
 	}
 	if c.detailed && !c.dryRun {
 		return model.Errorf(model.AtlantideError, model.ClassUser, "--detailed-exitcode is about what a plan would do; give --dry-run as well")

@@ -44,6 +44,7 @@ func newPlan(a *app) *cobra.Command {
 	c.config.register(cmd)
 	c.place.register(cmd)
 	c.options.register(cmd)
+	c.options.registerOnFailure(cmd)
 	c.view.register(cmd)
 	c.format.registerJSON(cmd)
 	cmd.Flags().BoolVar(&c.detailed, "detailed-exitcode", false, "exit with 2 when there is something to do, outputs to record or to retire included")
@@ -111,6 +112,12 @@ func (o *planFlags) register(cmd *cobra.Command) {
 	completeFrom(cmd, "secrets", func() []string { return []string{secretsCheck, secretsSkip} })
 }
 
+// registerOnFailure registers the failure mode, which is a part of the digest.
+func (o *planFlags) registerOnFailure(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&o.onFailure, "on-failure", plan.OnFailureRollback, "when something fails, undo what was done (`MODE` rollback), or leave it (halt)")
+	completeFrom(cmd, "on-failure", func() []string { return []string{plan.OnFailureRollback, plan.OnFailureHalt} })
+}
+
 // narrow registers what selects of a config.
 func (o *planFlags) narrow(cmd *cobra.Command) {
 	flags := cmd.Flags()
@@ -119,6 +126,9 @@ func (o *planFlags) narrow(cmd *cobra.Command) {
 }
 
 func (o *planFlags) check() error {
+	if on := o.onFailure; on != plan.OnFailureRollback && on != plan.OnFailureHalt {
+		return notOneOf("--on-failure", on, []string{plan.OnFailureRollback, plan.OnFailureHalt})
+	}
 	if o.secrets != secretsCheck && o.secrets != secretsSkip {
 		return notOneOf("--secrets", o.secrets, []string{secretsCheck, secretsSkip})
 	}
