@@ -216,6 +216,11 @@ func (w *workspace) plan(ctx context.Context, e *evaluated, o *planFlags, at *ta
 	if result.Plan == nil {
 		return nil, err
 	}
+	if result.session != nil && keyed(snapshot) {
+		if err := opens(result.session, snapshot); err != nil {
+			result.Plan.Warnings = append(result.Plan.Warnings, "the install key does not open the state: "+err.Error())
+		}
+	}
 	if result.refused = err; err == nil {
 		result.refused = denied(result.Plan)
 	}

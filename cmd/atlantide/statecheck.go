@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"os"
 	"slices"
@@ -84,7 +85,7 @@ func opens(s *secrets.Session, recorded *state.Snapshot) error {
 	for _, row := range recorded.Halves() {
 		for _, field := range slices.Sorted(maps.Keys(row.Outputs)) {
 			if _, err := s.Unseal(row.Outputs[field], row.RowUID, field); err != nil {
-				return err
+				return fmt.Errorf("%s: %w", row.ID, err)
 			}
 		}
 	}

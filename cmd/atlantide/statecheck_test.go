@@ -34,6 +34,10 @@ func TestStateCheckWithAnotherKey(t *testing.T) {
 	if code != exitError || !strings.Contains(stdout, "sealed with another key") {
 		t.Errorf("exit code %d:\n%s", code, stdout)
 	}
+	write(t, "empty.py", "")
+	if stdout, stderr, _ := atlantide(t.Context(), "plan", "empty.py"); !strings.Contains(stdout, "the install key does not open") {
+		t.Errorf("a plan does not warn:\n%s%s", stdout, stderr)
+	}
 }
 
 func TestStateCheckOfABrokenDatabase(t *testing.T) {
