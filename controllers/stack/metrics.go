@@ -1,6 +1,8 @@
 package stack
 
 import (
+	"time"
+
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -16,6 +18,7 @@ type Metrics struct {
 	Purged        prometheus.Counter     // partitions that were forgotten
 	Queue         *queueMetrics
 	Memory        *memoryMetrics
+	Stacks        *stackGauges
 }
 
 // NewMetrics makes the counters and registers them.
@@ -35,8 +38,9 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 		Purged:   prometheus.NewCounter(counter("purged_partitions_total", "Orphaned partitions that were purged.")),
 		Queue:    newQueueMetrics(),
 		Memory:   newMemoryMetrics(),
+		Stacks:   newStackGauges(time.Now),
 	}
-	registry.MustRegister(m.Compiles, m.ProviderCalls, m.StateQueries, m.StateWrites, m.Reconciles, m.Orphaned, m.Purged, m.Queue, m.Memory)
+	registry.MustRegister(m.Compiles, m.ProviderCalls, m.StateQueries, m.StateWrites, m.Reconciles, m.Orphaned, m.Purged, m.Queue, m.Memory, m.Stacks)
 	return m
 }
 

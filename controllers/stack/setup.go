@@ -8,6 +8,7 @@ import (
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/lease"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
@@ -93,5 +94,8 @@ func Setup(mgr ctrl.Manager, c Config) (*Reconciler, error) {
 	if err := r.SetupWithManager(mgr, c.Controller); err != nil {
 		return nil, err
 	}
-	return r, nil
+	return r, mgr.Add(manager.RunnableFunc(func(ctx context.Context) error { // on the leader only
+		c.Metrics.Stacks.export(ctx, mgr.GetCache())
+		return nil
+	}))
 }
