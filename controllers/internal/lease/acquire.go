@@ -107,8 +107,8 @@ func (l *locker) refuseHeld(seen *v1.Lease) error {
 	if o.holder == "" || now.Sub(since) >= o.duration {
 		return nil
 	}
-	return l.lockError("is locked by '%s'; it is taken over when it was not renewed for %s, which is %s now",
-		o.holder, o.duration, now.Sub(since).Round(time.Second))
+	return l.lockError("is locked by '%s'; it is taken over when it was not renewed for %s, which is %s now; its epoch is %d",
+		o.holder, o.duration, now.Sub(since).Round(time.Second), epochOf(seen))
 }
 
 // claim makes the written Lease count: from here on nobody else's writes commit.
