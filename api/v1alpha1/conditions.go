@@ -88,6 +88,8 @@ const (
 	EventPurgeRefused = "PurgeRefused"
 	// EventOrphans: the answer to a request for the list of what is orphaned.
 	EventOrphans = "Orphans"
+	// EventUnlocked: the lock was released by request.
+	EventUnlocked = "Unlocked"
 	// EventTakenOver: the lock was taken over from a run that never gave it back; the note
 	// says what that run left.
 	EventTakenOver = "TakenOver"
@@ -97,25 +99,6 @@ const (
 	// EventLateWrite: a run lost its lock in the middle of calls, which may have changed
 	// something after another run had it; the note names the resources.
 	EventLateWrite = "LateWrite"
-)
-
-// Annotations by which people and tools ask something of a Stack (operator.md 1.4).
-const (
-	// AnnotationReconcileRequestedAt asks for a reconcile now; any new value is a new
-	// request, echoed in status.lastHandledReconcileAt.
-	AnnotationReconcileRequestedAt = "atlantide.io/reconcile-requested-at"
-	// AnnotationFluxRequestedAt is the same request as the flux command writes it.
-	AnnotationFluxRequestedAt = "reconcile.fluxcd.io/requestedAt"
-	// AnnotationApprove approves the pending plan that has exactly this digest,
-	// "sha256:" and 64 hex digits.
-	AnnotationApprove = "atlantide.io/approve"
-	// AnnotationCancel interrupts the run whose epoch it names, as status.lock shows it.
-	AnnotationCancel = "atlantide.io/cancel"
-	// AnnotationPurge forgets the orphaned partitions of the namespace that it names in full,
-	// separated by commas, and deletes their local files. "list", or "list:" and anything,
-	// asks which there are. Any new value is a new request, echoed in
-	// status.lastHandledPurge.
-	AnnotationPurge = "atlantide.io/purge"
 )
 
 // Finalizer keeps a Stack until its resources are destroyed or announced as orphaned.

@@ -34,6 +34,19 @@ type StackStatus struct {
 	// +optional
 	LastHandledApproval string `json:"lastHandledApproval,omitempty"`
 
+	// Requests echoes the cancel, unlock and purge annotations that were answered. An entry
+	// goes when its annotation is removed.
+	// +optional
+	// +listType=map
+	// +listMapKey=kind
+	Requests []RequestEcho `json:"requests,omitempty"`
+
+	// WaitingFor is what blocks progress. It is absent when nothing does.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=5
+	WaitingFor []WaitingFor `json:"waitingFor,omitempty"`
+
 	// EarlyApproval is present while the approval annotation names a plan that did not
 	// come up yet. It waits for that plan for seven days.
 	// +optional

@@ -40,6 +40,7 @@ type options struct {
 	fuel            int64
 	memory          int64
 	memoryTotal     int64
+	runSlots        int
 	concurrent      int
 	leaseTTL        time.Duration
 	leaseRenew      time.Duration
@@ -70,7 +71,8 @@ func parse(args []string, output io.Writer) (*options, error) {
 	f.Int64Var(&o.memory, "memory", 0, fmt.Sprintf("bytes that the values of one evaluation may take, at most %d; 0 means 268435456; the heap grows to twice as much", int64(maxMemory)))
 	f.Int64Var(&o.memoryTotal, "memory-total", 0, fmt.Sprintf("bytes that the work on all Stacks may take together, at least %d; what does not fit waits, or is refused if it never will; 0 means 70 %% of the limit that the process runs under ($GOMEMLIMIT, else the container's, else the machine's memory)", int64(minMemoryTotal)))
 	f.Int64Var(&o.fuel, "fuel", 0, fmt.Sprintf("step budget of one evaluation, at most %d; 0 means 5000000", maxFuel))
-	f.IntVar(&o.concurrent, "concurrent", 4, "Stacks that are worked on at once")
+	f.IntVar(&o.concurrent, "concurrent", 4, "Stacks that are planned at once")
+	f.IntVar(&o.runSlots, "run-slots", stack.DefaultRunSlots, "runs that go on at once; one namespace gets at most half of them")
 	f.DurationVar(&o.leaseTTL, "lease-ttl", 60*time.Second, "after this much silence of a run's lock another may take it")
 	f.DurationVar(&o.leaseRenew, "lease-renew", 20*time.Second, "time between two renewals of a run's lock")
 	f.DurationVar(&o.leaseGrace, "lease-grace", 10*time.Second, "a run stops this long before its lock may be taken")
@@ -112,6 +114,8 @@ func (o *options) check() error {
 		return fmt.Errorf("--memory must be from 0 to %d", int64(maxMemory))
 	case o.memoryTotal != 0 && o.memoryTotal < minMemoryTotal:
 		return fmt.Errorf("--memory-total must be 0 or at least %d", int64(minMemoryTotal))
+	case o.runSlots < 1:
+		return fmt.Errorf("--run-slots must be at least 1")
 	case o.concurrent < 1:
 		return fmt.Errorf("--concurrent must be at least 1")
 	case o.leaseRenew <= 0 || o.leaseGrace <= 0 || o.leaseRenew+o.leaseGrace >= o.leaseTTL:

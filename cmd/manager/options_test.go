@@ -22,6 +22,7 @@ func TestParse(t *testing.T) {
 		{"no room for local files", []string{"--local-namespace-bytes=0"}, "--local-namespace-bytes"},
 		{"less than no floor", []string{"--local-free-floor=-1"}, "--local-free-floor"},
 		{"orphans purged before anybody has seen them", []string{"--orphan-retention=59m"}, "--orphan-retention"},
+		{"no run slots", []string{"--run-slots=0"}, "--run-slots"},
 		{"no workers", []string{"--concurrent=0"}, "--concurrent"},
 		{"a renewal that comes too late", []string{"--lease-renew=50s"}, "--lease-renew and --lease-grace"},
 		{"no grace", []string{"--lease-grace=0s"}, "--lease-renew and --lease-grace"},

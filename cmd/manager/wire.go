@@ -120,6 +120,7 @@ func addStacks(mgr manager.Manager, config *rest.Config, o *options, installatio
 		},
 		SealingKey: o.sealingKey,
 		Folders:    files.Folders(), Retention: o.orphanRetention,
+		RunSlots: o.runSlots,
 		Controller: controller.Options{
 			MaxConcurrentReconciles: o.concurrent,
 			CacheSyncTimeout:        24 * time.Hour, // an API server that goes away at the start is waited for

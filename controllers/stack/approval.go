@@ -9,7 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
-	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
@@ -157,17 +156,6 @@ func approvalToken(annotation string) string {
 		return annotation
 	}
 	return "invalid-" + hashOf(annotation)[:12]
-}
-
-// requestToken is a request annotation in a form that may stand in status: as it is,
-// so that clients can wait for it, unless it is longer than any token needs to be or holds
-// what is not seen.
-func requestToken(annotation string) string {
-	const longest = 253
-	if len(annotation) <= longest && safetext.Seen(annotation) {
-		return annotation
-	}
-	return digestPrefix + hashOf(annotation)
 }
 
 func hashOf(text string) string {

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/request"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
@@ -149,11 +150,11 @@ func TestTokens(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{"": "", "2026-11-30T12:00:00.123456789Z": "2026-11-30T12:00:00.123456789Z", long[:253]: long[:253]} {
-		if got := requestToken(text); got != want {
+		if got := request.Token(text); got != want {
 			t.Errorf("%q becomes %q", text, got)
 		}
 	}
-	if got := requestToken(long[:254]); !isDigest(got) || got == requestToken(long) {
+	if got := request.Token(long[:254]); !isDigest(got) || got == request.Token(long) {
 		t.Errorf("a long token becomes %q", got)
 	}
 }

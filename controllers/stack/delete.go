@@ -27,7 +27,7 @@ func (r *Reconciler) delete(ctx context.Context, sc *scope) outcome {
 	if !controllerutil.ContainsFinalizer(sc.stack, v1alpha1.Finalizer) {
 		return outcome{label: labelGone, kept: true}
 	}
-	sc.found.request = requestToken(reconcileRequest(sc.stack))
+	sc.found.request = sc.requests[v1alpha1.RequestReconcile].Token
 	current, err := r.Store.Plans().Current(ctx, sc.partition())
 	if err != nil {
 		return refused(err, stageDestroy)
@@ -118,6 +118,12 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 		return refused(err, stageDestroy)
 	}
 	n := r.begin(sc, pl, record, v, operationDestroy)
+	return r.schedule(ctx, n, func(ctx context.Context) outcome { return r.runDestroy(ctx, n, limit, destroyed) })
+}
+
+// runDestroy is the part of destroy that takes a run slot. destroyed is the note of its Event.
+func (r *Reconciler) runDestroy(ctx context.Context, n *run, limit int64, destroyed string) outcome {
+	sc, pl, record := n.scope, n.planned, n.record
 	if err := r.checkHead(ctx, n); err != nil {
 		return refused(err, stageDestroy)
 	}

@@ -125,8 +125,10 @@ func TestCancel(t *testing.T) {
 		epoch = lock.Epoch
 	})
 	l.edit(s, annotate(v1alpha1.AnnotationCancel, strconv.FormatInt(epoch+1, 10))) // another run's
+	l.answered(s, v1alpha1.RequestCancel, strconv.FormatInt(epoch+1, 10), v1alpha1.RequestRefused)
 	l.edit(s, annotate(v1alpha1.AnnotationCancel, strconv.FormatInt(epoch, 10)))
 	l.eventually(func(g gomega.Gomega) { g.Expect(o.told(s)).To(gomega.MatchError(errCancelled)) })
+	l.answered(s, v1alpha1.RequestCancel, strconv.FormatInt(epoch, 10), v1alpha1.RequestHandled)
 	close(slow.leave)
 	s = l.settled(s, metav1.ConditionFalse, v1alpha1.ReasonCancelled)
 	if diff := cmp.Diff([]string{"Ready=False/Cancelled", "Stalled=True/Cancelled"}, brief(s.Status)); diff != "" || s.Status.Failure != nil {
@@ -161,10 +163,7 @@ func (o *operator) changes() int {
 
 // told is why the run of a Stack was told to end.
 func (o *operator) told(s *v1alpha1.Stack) error {
-	runs := o.reconciler.runs
-	runs.mu.Lock()
-	defer runs.mu.Unlock()
-	return runs.under[keyOf(s)].run.ended()
+	return o.reconciler.runner.Active(keyOf(s)).ended()
 }
 
 // EX-37: what is left of an approved plan when its operator ends is done by the next one

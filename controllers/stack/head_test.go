@@ -10,6 +10,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/request"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -71,7 +72,7 @@ func TestStatusIsBounded(t *testing.T) {
 		waiting(verdictEarly, plan, digestB, digestA), steady(1, []string{long, long}), applied(1, []string{long}, plan.Text),
 		unfinished(plan.Text, []string{long, long}),
 	} {
-		found := findings{plan: plan, request: requestToken(long), approval: &handledApproval{
+		found := findings{plan: plan, request: request.Token(long), approval: &handledApproval{
 			digest: approvalToken(long), early: &v1alpha1.EarlyApproval{Digest: digestB, Since: metav1.NewTime(noon)},
 		}}
 		next := settle(v1alpha1.StackStatus{}, stackAt(1), found, o, noon)

@@ -4,14 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
-	"sync"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
@@ -38,84 +32,13 @@ func (r *Reconciler) working(ctx context.Context, n *run) (working context.Conte
 		n.interrupt(apply.ErrHandOver)
 	}
 	stopped := context.AfterFunc(ctx, func() { n.interrupt(apply.ErrHandOver) })
-	timer := time.AfterFunc(runTimeout(&n.scope.stack.Spec), func() { n.interrupt(errTooLong) })
+	timer := r.Clock.AfterFunc(runTimeout(&n.scope.stack.Spec), func() { n.interrupt(errTooLong) })
 	n.ended = func() error { return context.Cause(working) }
 	return working, func() {
 		stopped()
 		timer.Stop()
-		r.runs.drop(n.scope.key())
 		n.interrupt(nil)
 	}
-}
-
-// runs are those under way in this process, by what they can be cancelled with.
-type runs struct {
-	mu    sync.Mutex
-	under map[types.NamespacedName]running
-	none  chan struct{} // closed when under is empty; nil = nobody waits
-}
-
-type running struct {
-	epoch int64
-	run   *run
-}
-
-func (r *runs) add(key types.NamespacedName, epoch int64, n *run) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.under == nil {
-		r.under = map[types.NamespacedName]running{}
-	}
-	r.under[key] = running{epoch, n}
-}
-
-func (r *runs) drop(key types.NamespacedName) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.under, key)
-	if len(r.under) == 0 && r.none != nil {
-		close(r.none)
-		r.none = nil
-	}
-}
-
-// idle is closed when no run is under way.
-func (r *runs) idle() <-chan struct{} {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.none == nil {
-		r.none = make(chan struct{})
-	}
-	none := r.none
-	if len(r.under) == 0 {
-		close(none)
-		r.none = nil
-	}
-	return none
-}
-
-// AwaitRuns waits until no run is under way, or ctx ends. A process whose leadership ends in
-// the middle of runs is about to end as it is: those that lost their locks have to say first
-// what they may have written late.
-func (r *Reconciler) AwaitRuns(ctx context.Context) {
-	select {
-	case <-r.runs.idle():
-	case <-ctx.Done():
-	}
-}
-
-// cancel interrupts the run of a Stack if its epoch is the one that is asked for.
-func (r *runs) cancel(key types.NamespacedName, asked string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if under, ok := r.under[key]; ok && asked == strconv.FormatInt(under.epoch, 10) {
-		under.run.interrupt(errCancelled)
-	}
-}
-
-// cancelRun hears of a request to cancel while the reconcile that works is busy with its run.
-func (r *Reconciler) cancelRun(e event.UpdateEvent) {
-	r.runs.cancel(client.ObjectKeyFromObject(e.ObjectNew), e.ObjectNew.GetAnnotations()[v1alpha1.AnnotationCancel])
 }
 
 // interrupted reports whether a run ended because it was told to, for a reason, and for

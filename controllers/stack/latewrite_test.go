@@ -187,25 +187,3 @@ func TestLostRunLeavesTheNextHoldersStatus(t *testing.T) {
 		}
 	}
 }
-
-// Whoever ends waits for runs, and no longer than it may.
-func TestAwaitRuns(t *testing.T) {
-	r := New(Reconciler{})
-	r.AwaitRuns(t.Context()) // none is under way
-	key := client.ObjectKey{Namespace: "team-a", Name: "web"}
-	r.runs.add(key, 1, &run{})
-	waited := make(chan struct{})
-	idle := r.runs.idle()
-	go func() {
-		defer close(waited)
-		r.AwaitRuns(t.Context())
-	}()
-	select {
-	case <-idle:
-		t.Error("a run is under way")
-	default:
-	}
-	r.runs.drop(key)
-	<-idle
-	<-waited
-}

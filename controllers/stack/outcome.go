@@ -33,6 +33,10 @@ type outcome struct {
 	reason   string
 	message  string
 	abnormal []condition.Condition // beside Ready; without a reason and message they repeat those above
+	waitsFor v1alpha1.WaitingFor   // without a reason it takes the one above
+
+	// run is set alone: the reconcile goes on in the runner, and comes to its outcome there.
+	run *run
 
 	failed    *retry.Failure // counts as a failed try
 	again     retry.When
@@ -58,6 +62,8 @@ const (
 	labelOrphaned  = "orphaned"
 	labelDestroyed = "destroyed"
 	labelMemory    = "memory"
+	labelQueued    = "queued"
+	labelRunning   = "running"
 )
 
 // stage is where an error arose; it decides what an error without a documented kind means.
@@ -80,7 +86,7 @@ func refused(err error, at stage) outcome {
 	case errors.Is(err, state.ErrPlanApplying), reason == v1alpha1.ReasonLeaseHeld:
 		return outcome{
 			label: labelLocked, reason: v1alpha1.ReasonLeaseHeld, message: describe(err), again: retry.Poll,
-			abnormal: condition.True(v1alpha1.ConditionReconciling, v1alpha1.ConditionLocked),
+			abnormal: condition.True(v1alpha1.ConditionReconciling, v1alpha1.ConditionLocked), waitsFor: v1alpha1.WaitingFor{Kind: v1alpha1.WaitLock},
 		}
 	case errors.Is(err, state.ErrStalePlan), kind == model.PlanDriftError:
 		return replanned(err)
@@ -303,6 +309,7 @@ func waiting(v verdict, plan *v1alpha1.StackPlan, given, superseded string) outc
 	o := outcome{
 		label: labelWaiting, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonApprovalRequired,
 		abnormal: condition.True(v1alpha1.ConditionApprovalRequired), again: retry.Interval, concluded: concludedWaiting,
+		waitsFor: v1alpha1.WaitingFor{Kind: v1alpha1.WaitApproval, Name: plan.Digest},
 	}
 	var b strings.Builder
 	if superseded != "" {

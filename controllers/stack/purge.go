@@ -18,6 +18,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/request"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -44,20 +45,12 @@ const maxPurged = 32
 // a new one.
 const listRequest = "list"
 
-func purgeRequest(object metav1.Object) string {
-	return object.GetAnnotations()[v1alpha1.AnnotationPurge]
-}
-
 // purge does what the annotation asks, once. It has nothing to do with how the Stack itself
 // is, and does not keep it from its work: what could not be finished is tried again, and
 // what was answered is not answered again while the echo of the request is missing.
-func (r *Reconciler) purge(ctx context.Context, sc *scope) {
-	asked := purgeRequest(sc.stack)
-	token := requestToken(asked)
-	if asked == "" || token == sc.stack.Status.LastHandledPurge {
-		return
-	}
-	request := sc.partition() + "/" + token
+func (r *Reconciler) purge(ctx context.Context, sc *scope, req request.Request) error {
+	asked, token := req.Value, req.Token
+	subject := sc.partition() + "/" + token
 	refuse := func(id, why string) {
 		r.emitPurge(sc.stack, id, notice.Warning(v1alpha1.EventPurgeRefused, "Purge", clip.Message(why+"; "+r.orphansText(ctx, sc.stack.Namespace))))
 	}
@@ -65,18 +58,18 @@ func (r *Reconciler) purge(ctx context.Context, sc *scope) {
 	list := asked == listRequest || strings.HasPrefix(asked, listRequest+":")
 	if list || len(ids) > maxPurged { // one answer for all
 		switch {
-		case r.memory.answered(sc.key(), request, 0):
+		case r.memory.answered(sc.key(), subject, 0):
 		case list:
 			r.emit(sc.stack, notice.Normal(v1alpha1.EventOrphans, "Purge", clip.Message(r.orphansText(ctx, sc.stack.Namespace))))
 		default:
 			refuse("", fmt.Sprintf("%d partitions are asked for at once, more than the %d allowed; nothing is purged", len(ids), maxPurged))
 		}
-		r.memory.answer(sc.key(), request, 0)
+		r.memory.answer(sc.key(), subject, 0)
 		ids = nil
 	}
-	finished := true
+	var unfinished error
 	for i, id := range ids {
-		if r.memory.answered(sc.key(), request, i) {
+		if r.memory.answered(sc.key(), subject, i) {
 			continue
 		}
 		id = strings.TrimSpace(id)
@@ -88,18 +81,17 @@ func (r *Reconciler) purge(ctx context.Context, sc *scope) {
 		case model.ClassOf(err) == model.ClassUser:
 			refuse(id, err.Error())
 		default:
-			finished = false
-			ctrl.LoggerFrom(ctx).Info("a purge is tried again", "partition", clip.To(id, 64), "error", err.Error())
+			unfinished = fmt.Errorf("purge partition %s: %w", clip.To(id, 64), err)
 			continue
 		}
-		r.memory.answer(sc.key(), request, i)
+		r.memory.answer(sc.key(), subject, i)
 	}
-	if !finished {
-		sc.unrecorded = true
-		return
+	if unfinished != nil {
+		return unfinished
 	}
 	sc.found.purge = token
 	r.memory.seen.Forget(sc.key()) // what it waits for may have come
+	return nil
 }
 
 // emitPurge emits an event about one partition. Events that are alike but for their note

@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/tools/events"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/request"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -31,7 +32,7 @@ func suspend(s *v1alpha1.Stack) { s.Spec.Suspend = true }
 func (l *land) handledPurge(s *v1alpha1.Stack, ids ...string) {
 	l.Helper()
 	l.eventually(func(g gomega.Gomega) {
-		g.Expect(l.read(s).Status.LastHandledPurge).To(gomega.Equal(requestToken(strings.Join(ids, ","))))
+		g.Expect(l.read(s).Status.LastHandledPurge).To(gomega.Equal(request.Token(strings.Join(ids, ","))))
 	})
 }
 
@@ -229,9 +230,9 @@ func TestPurgeIsAnsweredOnce(t *testing.T) {
 		s := stackAt(1)
 		s.Namespace, s.Name, s.UID = store.namespace, "asker", types.UID(c.uid)
 		asksToPurge(c.asks)(s)
-		sc := &scope{stack: s}
-		r.purge(t.Context(), sc)
-		if echoed := sc.found.purge == requestToken(c.asks); echoed != c.echoed || sc.unrecorded == c.echoed {
+		sc := r.newScope(s)
+		r.handleRequests(t.Context(), sc)
+		if echoed := sc.found.purge == request.Token(c.asks); echoed != c.echoed || sc.unrecorded == c.echoed {
 			t.Errorf("%s: echo %q, tried again: %t", c.reason, sc.found.purge, sc.unrecorded)
 		}
 		told := 0

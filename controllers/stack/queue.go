@@ -37,19 +37,18 @@ func (r *Reconciler) stackEvents() handler.Funcs {
 		CreateFunc: func(_ context.Context, e event.CreateEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 			class := fairqueue.Edit
 			if e.IsInInitialList {
-				class = leftOf(e.Object.(*v1alpha1.Stack))
+				class = r.leftOf(e.Object.(*v1alpha1.Stack))
 			}
 			enqueue(queue, class, e.Object)
 		},
 		UpdateFunc: func(_ context.Context, e event.UpdateEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-			r.cancelRun(e)
-			if class, ok := wanted(e.ObjectOld, e.ObjectNew); ok {
+			if class, ok := r.wanted(e.ObjectOld, e.ObjectNew); ok {
 				enqueue(queue, class, e.ObjectNew)
 			}
 		},
 		DeleteFunc: func(ctx context.Context, e event.DeleteEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 			enqueue(queue, fairqueue.Retry, e.Object) // it is only forgotten
-			r.runs.stop(client.ObjectKeyFromObject(e.Object), e.Object.GetUID())
+			r.stopRun(client.ObjectKeyFromObject(e.Object), e.Object.GetUID())
 			r.wakeConflicting(ctx, e, queue)
 		},
 	}
@@ -66,15 +65,15 @@ func enqueue(queue workqueue.TypedRateLimitingInterface[reconcile.Request], clas
 
 // wanted is what an update of a Stack asks for, if it does. The operator's own writes, to
 // status and to the finalizer, ask for nothing (operator.md 4, case 31).
-func wanted(was, is metav1.Object) (class fairqueue.Class, ok bool) {
-	switch {
-	case was.GetGeneration() != is.GetGeneration(), was.GetUID() != is.GetUID(),
-		was.GetDeletionTimestamp().IsZero() != is.GetDeletionTimestamp().IsZero(), approvalOf(was) != approvalOf(is):
+func (r *Reconciler) wanted(was, is metav1.Object) (class fairqueue.Class, ok bool) {
+	if was.GetGeneration() != is.GetGeneration() || was.GetUID() != is.GetUID() || was.GetDeletionTimestamp().IsZero() != is.GetDeletionTimestamp().IsZero() {
 		return fairqueue.Edit, true
-	case reconcileRequest(was) != reconcileRequest(is), purgeRequest(was) != purgeRequest(is), lostFinalizer(was, is):
-		return fairqueue.Request, true
 	}
-	return fairqueue.Retry, false
+	class, ok = r.requests.Changed(was, is)
+	if lostFinalizer(was, is) {
+		return min(class, fairqueue.Request), true
+	}
+	return class, ok
 }
 
 // lostFinalizer reports whether somebody took the finalizer away from a Stack that is not
@@ -86,17 +85,12 @@ func lostFinalizer(was, is metav1.Object) bool {
 
 // leftOf is what was asked for while no operator looked, as far as a Stack's status tells:
 // after a start, those whose user waits come first (operator.md 4, case 34).
-func leftOf(s *v1alpha1.Stack) fairqueue.Class {
-	approved := approvalToken(approvalOf(s))
-	early := s.Status.EarlyApproval
-	switch {
-	case !s.DeletionTimestamp.IsZero(), s.Generation != s.Status.ObservedGeneration,
-		approved != "" && approved != s.Status.LastHandledApproval && (early == nil || early.Digest != approved):
+func (r *Reconciler) leftOf(s *v1alpha1.Stack) fairqueue.Class {
+	if !s.DeletionTimestamp.IsZero() || s.Generation != s.Status.ObservedGeneration {
 		return fairqueue.Edit
-	case requestToken(reconcileRequest(s)) != s.Status.LastHandledReconcileAt, purgeRequest(s) != "" && requestToken(purgeRequest(s)) != s.Status.LastHandledPurge:
-		return fairqueue.Request
 	}
-	return fairqueue.Retry
+	sc := r.newScope(s)
+	return r.requests.Urgency(sc, sc.requests, s.Status.Requests)
 }
 
 // queueMetrics tell how long Stacks wait for a worker, by class alone: namespaces are many.

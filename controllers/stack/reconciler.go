@@ -6,6 +6,7 @@
 package stack
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime"
@@ -14,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
+	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
@@ -23,7 +25,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/fairqueue"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/request"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/runner"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/secrets"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/statuswriter"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/version"
@@ -78,12 +82,17 @@ type Reconciler struct {
 	// nothing.
 	MemoryTotal int64
 	Now         func() time.Time
+	// Clock drives the timeout and the progress reports of runs.
+	Clock clock.WithTickerAndDelayedExecution
+	// RunSlots is how many runs go on at once.
+	RunSlots int
 	// Jitter spreads a delay, so that Stacks do not move in step.
 	Jitter func(time.Duration) time.Duration
 
 	status       *statuswriter.Writer[*v1alpha1.Stack, v1alpha1.StackStatus]
 	memory       *memory
-	runs         *runs
+	runner       *runner.Runner[*run]
+	requests     request.Table[*scope]
 	compilations *compilations
 	evaluations  *fairqueue.Gate // takes all of a processor, so that no more are let in than there are
 	needs        *needs
@@ -107,6 +116,8 @@ type Leases interface {
 	For(stack types.NamespacedName, uid types.UID) lease.Locker
 	// Name of the Lease of a Stack.
 	Name(stack types.NamespacedName, uid types.UID) string
+	// Revoke frees the lock if it is held under this epoch; any other is a user error.
+	Revoke(ctx context.Context, stack types.NamespacedName, uid types.UID, epoch int64) error
 	// Delete removes the Lease; one that is not there is no error.
 	Delete(ctx context.Context, stack types.NamespacedName, uid types.UID) error
 }
@@ -121,8 +132,11 @@ type Secrets interface {
 
 // New completes a Reconciler: what is nil or zero of it takes the ordinary value.
 func New(r Reconciler) *Reconciler {
+	if r.Clock == nil {
+		r.Clock = clock.RealClock{}
+	}
 	if r.Now == nil {
-		r.Now = time.Now
+		r.Now = r.Clock.Now
 	}
 	if r.Jitter == nil {
 		r.Jitter = func(d time.Duration) time.Duration { return d }
@@ -135,7 +149,8 @@ func New(r Reconciler) *Reconciler {
 		New:    func() *v1alpha1.Stack { return &v1alpha1.Stack{} },
 		Status: func(s *v1alpha1.Stack) *v1alpha1.StackStatus { return &s.Status },
 	}
-	r.memory, r.runs, r.compilations = &memory{}, &runs{}, newCompilations(keptCompilations)
+	r.runner, r.requests = runner.New[*run](cmp.Or(r.RunSlots, DefaultRunSlots)), r.requestTable()
+	r.memory, r.compilations = &memory{}, newCompilations(keptCompilations)
 	r.evaluations = fairqueue.NewGate(max(2, runtime.GOMAXPROCS(0)))
 	r.needs = newNeeds(r.MemoryTotal, r.compilations, r.Now)
 	if r.Metrics != nil {
@@ -150,6 +165,9 @@ type scope struct {
 	was         v1alpha1.StackStatus // as it was told to people before
 	approval    string               // the approval annotation at the start, as a token
 	used        bool                 // the recorded plan was started under that approval
+	requests    request.Set
+	active      *run  // started by an earlier reconcile and still going on; nil = none
+	epoch       int64 // of the lock that this reconcile's own run took
 	found       findings
 	fingerprint fingerprint
 	compiled    *compiled        // nil before the configuration was compiled
@@ -183,29 +201,58 @@ func (sc *scope) secrets() engine.Secrets {
 	return sc.session
 }
 
-// Reconcile handles one Stack.
-func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (ctrl.Result, error) {
-	stack, err := r.status.Read(ctx, request.NamespacedName)
-	if err != nil {
-		if apierrors.IsNotFound(err) {
-			r.forget(request.NamespacedName)
-			r.Metrics.Reconciles.WithLabelValues(labelGone).Inc()
-			return r.goneStack(ctx, request.NamespacedName)
-		}
-		return ctrl.Result{}, client.IgnoreNotFound(err)
-	}
-	token := approvalToken(approvalOf(stack))
-	sc := &scope{stack: stack, was: stack.Status, approval: token, fingerprint: fingerprint{
+func (r *Reconciler) newScope(stack *v1alpha1.Stack) *scope {
+	requests := r.requests.Read(stack)
+	token := requests[v1alpha1.RequestApprove].Token
+	return &scope{stack: stack, was: stack.Status, requests: requests, approval: token, fingerprint: fingerprint{
 		Vector: withStack(version.Vector{}, stack), approval: token,
 	}}
-	defer func() { sc.room.leave() }()
-	return r.finish(ctx, sc, r.steps(ctx, sc))
+}
+
+// Reconcile handles one Stack. It plans, and leaves the run of a plan to the runner.
+func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (ctrl.Result, error) {
+	key := req.NamespacedName
+	var o outcome
+	defer func() {
+		if o.again != retry.Slot && o.again != retry.Memory {
+			r.runner.Leave(key)
+		}
+	}()
+	// Asked before the read, so that a run that has just ended is seen with its final status.
+	active := r.runner.Revisit(key)
+	stack, err := r.status.Read(ctx, key)
+	if apierrors.IsNotFound(err) {
+		r.forget(key)
+		r.Metrics.Reconciles.WithLabelValues(labelGone).Inc()
+		return r.goneStack(ctx, key)
+	}
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	sc := r.newScope(stack)
+	if sc.active = active; active != nil {
+		return r.attend(ctx, sc)
+	}
+	defer func() {
+		if o.run == nil {
+			sc.room.leave()
+		}
+	}()
+	if o = r.steps(ctx, sc); o.run != nil {
+		if r.launch(ctx, o.run) {
+			return ctrl.Result{}, nil
+		}
+		sc.found.request, o = "", lookAgain() // the operator is stopping
+	}
+	return r.finish(ctx, sc, o)
 }
 
 // steps is the order of a reconcile (operator.md 1.8). Each step that returns says why
 // nothing after it may happen.
 func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	r.reportMalformedApproval(sc)
+	// Requests work on a deleted or suspended Stack too: its lock may be what is in the way.
+	r.handleRequests(ctx, sc)
 	// Deletion comes before everything else, suspend included.
 	if !sc.stack.DeletionTimestamp.IsZero() {
 		return r.delete(ctx, sc)
@@ -214,13 +261,11 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	if err := r.addFinalizer(ctx, sc); err != nil {
 		return notWritten(err, stagePlan)
 	}
-	// What others left is forgotten by request, however this one is.
-	r.purge(ctx, sc)
 	// A suspended Stack does no new work.
 	if sc.stack.Spec.Suspend {
 		return r.suspended(ctx, sc)
 	}
-	sc.found.request = requestToken(reconcileRequest(sc.stack))
+	sc.found.request = sc.requests[v1alpha1.RequestReconcile].Token
 	// What did not move since it was last looked at needs no second look.
 	if o, done := r.unchanged(ctx, sc); done {
 		return o

@@ -232,6 +232,12 @@ func (m *room) hold(what purpose) {
 	m.least, m.parts[what] = m.held.Size(), 0
 }
 
+// trim gives back what was claimed at the start and has no purpose.
+func (m *room) trim() {
+	m.least = 0
+	m.held.Shrink(m.total(forBeside, 0))
+}
+
 // grow asks for more without waiting.
 func (m *room) grow(ctx context.Context, total int64) error {
 	atOnce, cancel := context.WithCancel(ctx)
@@ -275,6 +281,7 @@ func waitsForRoom(e *noRoomError, at stage) outcome {
 		return o
 	}
 	o.kept, o.reason, o.message, o.abnormal = false, v1alpha1.ReasonProgressing, clip.Message(e.Error()), condition.True(v1alpha1.ConditionReconciling)
+	o.waitsFor.Kind = v1alpha1.WaitMemory
 	if at == stageDestroy {
 		o.ready, o.reason = metav1.ConditionFalse, v1alpha1.ReasonDestroying
 	} else if e.unseen {

@@ -2,7 +2,9 @@ package stack
 
 import (
 	"context"
+	"sync/atomic"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 
@@ -33,6 +35,12 @@ func (r *Reconciler) apply(ctx context.Context, sc *scope, pl *planned, record *
 		return refused(err, stagePlan)
 	}
 	run := r.begin(sc, pl, record, v, operationApply)
+	return r.schedule(ctx, run, func(ctx context.Context) outcome { return r.runApply(ctx, run, limit) })
+}
+
+// runApply is the part of apply that takes a run slot. limit bounds a load of state, in bytes.
+func (r *Reconciler) runApply(ctx context.Context, run *run, limit int64) outcome {
+	sc, pl, record := run.scope, run.planned, run.record
 	if err := r.checkHead(ctx, run); err != nil {
 		return refused(err, stagePlan)
 	}
@@ -53,16 +61,19 @@ func (r *Reconciler) apply(ctx context.Context, sc *scope, pl *planned, record *
 	return r.ranThrough(ctx, run, result)
 }
 
-// run is a plan on its way through the engine.
+// run is a plan on its way through the engine. Workers may read its record, its operation and
+// the approval of its scope, which never change, and may call interrupt once epoch is set.
 type run struct {
 	scope     *scope
 	planned   *planned
 	record    *state.PlanRecord
 	verdict   verdict
 	operation string
+	execute   func(context.Context) outcome
 	lock      *runLock
-	started   bool        // the record says Applying
-	phase     apply.Phase // the last that began; "" = none
+	epoch     atomic.Int64 // of the lock; 0 until it is taken
+	started   bool         // the record says Applying
+	phase     apply.Phase  // the last that began; "" = none
 	interrupt context.CancelCauseFunc
 	ended     func() error    // why it was told to end; nil = it was not
 	after     *state.Snapshot // what is recorded at its end; nil = not known
@@ -97,15 +108,17 @@ func (r *Reconciler) placeOf(n *run) engine.Place {
 }
 
 // announce shows the lock in status, with the plan that is about to run and what a run
-// before it left. It is the one write besides the last; a run does not depend on it.
+// before it left. A run does not depend on it.
 func (r *Reconciler) announce(ctx context.Context, n *run, fence model.Fence) {
 	sc := n.scope
-	r.runs.add(sc.key(), fence.Epoch, n)
+	sc.epoch = fence.Epoch
+	n.epoch.Store(fence.Epoch)
 	o := outcome{
 		reason: v1alpha1.ReasonProgressing, message: "plan " + sc.found.plan.Text + " is being applied",
 		abnormal: condition.True(v1alpha1.ConditionReconciling), again: retry.Poll,
 	}
-	if sc.stack.Status.ObservedGeneration != sc.stack.Generation || n.verdict.approved() {
+	undecided := meta.IsStatusConditionPresentAndEqual(sc.stack.Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionUnknown)
+	if undecided || sc.stack.Status.ObservedGeneration != sc.stack.Generation || n.verdict.approved() {
 		o.ready = metav1.ConditionUnknown
 	}
 	if n.operation == operationDestroy {
@@ -120,11 +133,19 @@ func (r *Reconciler) announce(ctx context.Context, n *run, fence model.Fence) {
 	}
 	found := sc.found
 	found.request = "" // answered at the end
-	next := settle(sc.stack.Status, sc.stack, found, o, r.Now())
-	next.Lock = lock
-	if _, err := r.status.Write(ctx, sc.stack, next); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "cannot show the lock in status")
+	next := func(was v1alpha1.StackStatus) v1alpha1.StackStatus {
+		status := settle(was, sc.stack, found, o, r.Now())
+		status.Lock = lock
+		return status
 	}
+	stillValid := func(live *v1alpha1.Stack) bool {
+		return live.Generation == sc.stack.Generation && n.lock.handle.Check() == nil
+	}
+	if _, err := r.status.Update(ctx, sc.stack, next, stillValid); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "cannot show the lock in status")
+		return
+	}
+	sc.found.answers = nil // written; answers that are given during the run must not be overwritten
 }
 
 // gate is asked under the lock before each phase (AP-16 to AP-25): the head, read from

@@ -1,6 +1,8 @@
 package stack
 
 import (
+	"cmp"
+	"reflect"
 	"slices"
 	"time"
 
@@ -9,6 +11,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/request"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 )
 
@@ -22,11 +25,20 @@ type findings struct {
 	outputs     *v1alpha1.StackOutputs
 	request     string // the request that was acted on, as a token
 	purge       string // the request to purge that was acted on, as a token
+	answers     []request.Answer
 	approval    *handledApproval
 	idle        bool // nothing is pending, so a pending plan is superseded
 	noPlan      bool // the configuration could not be planned, so no plan is shown
 	unlocked    bool // the run that status shows the lock of has ended
 	suspended   bool // nothing was planned, because of spec.suspend
+}
+
+// empty reports whether nothing was found but a reconcile request that status echoes already.
+func (f findings) empty(status *v1alpha1.StackStatus) bool {
+	if f.request == status.LastHandledReconcileAt {
+		f.request = ""
+	}
+	return reflect.ValueOf(f).IsZero()
 }
 
 // handledApproval is what became of the approval annotation.
@@ -46,6 +58,7 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 	if f.purge != "" {
 		next.LastHandledPurge = f.purge
 	}
+	next.Requests = request.Echo(next.Requests, f.answers, now)
 	if f.approval != nil {
 		next.LastHandledApproval, next.EarlyApproval = f.approval.digest, f.approval.early
 	}
@@ -66,6 +79,7 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 	}
 	if f.suspended {
 		showSuspended(&next, stack.Generation, now)
+		next.WaitingFor = nil
 	}
 	if o.kept {
 		return next
@@ -77,7 +91,23 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 	}
 	conditions(&next, stack.Generation, o, now)
 	next.Failure = retry.Count(next.Failure, o.failed, o.again, o.delay, now)
+	o.waitsFor.Reason = cmp.Or(o.waitsFor.Reason, o.reason)
+	next.WaitingFor = waitingFor(next.WaitingFor, o.waitsFor, now)
 	return next
+}
+
+// waitingFor is the next status.waitingFor. A wait that goes on keeps the time at which it began.
+func waitingFor(was []v1alpha1.WaitingFor, w v1alpha1.WaitingFor, now time.Time) []v1alpha1.WaitingFor {
+	if w.Kind == "" {
+		return nil
+	}
+	w.Since = metav1.NewTime(now).Rfc3339Copy()
+	for _, old := range was {
+		if old.Kind == w.Kind && old.Name == w.Name {
+			w.Since = old.Since
+		}
+	}
+	return []v1alpha1.WaitingFor{w}
 }
 
 func replace[T any](old **T, found *T) {

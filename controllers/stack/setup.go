@@ -37,6 +37,10 @@ type Config struct {
 	Folders Folders
 	// Retention is after how long orphans are purged by themselves; 0 = never.
 	Retention time.Duration
+	// RunSlots is how many runs go on at once; 0 takes DefaultRunSlots.
+	RunSlots int
+	// Clock times runs and status; nil = the machine's.
+	Clock clock.WithTickerAndDelayedExecution
 	// Jitter spreads a delay, so that Stacks do not move in step; nil leaves it.
 	Jitter     func(time.Duration) time.Duration
 	Controller controller.Options
@@ -87,7 +91,7 @@ func Setup(mgr ctrl.Manager, c Config) (*Reconciler, error) {
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Events: mgr.GetEventRecorder(reporter),
 		Installation: c.Installation, Engine: c.Engine, Store: c.State, Leases: leases,
 		Views:   &planview.Publisher{Client: mgr.GetClient(), Live: mgr.GetAPIReader()},
-		Secrets: sessions,
+		Secrets: sessions, RunSlots: c.RunSlots, Clock: c.Clock,
 		Folders: c.Folders, Retention: c.Retention,
 		Metrics: c.Metrics, Fuel: c.Fuel, Memory: c.Memory, MemoryTotal: c.MemoryTotal, Jitter: c.Jitter,
 	})

@@ -113,6 +113,8 @@ func (r *Reconciler) roomForRun(ctx context.Context, sc *scope, pl *planned) (li
 			return 0, err
 		}
 		sc.room.hold(forOutputs)
+	} else {
+		sc.room.trim() // a run may hold its memory for hours
 	}
 	recorded := sc.room.of(forState)
 	return recorded + recorded/8 + smallestLoad, nil

@@ -30,7 +30,7 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 	ctx, cancel := context.WithTimeout(detached(ctx), recordTimeout)
 	defer cancel()
 	if o.again == retry.Memory { // it was not looked at, but for what comes before the wait
-		sc.found = findings{purge: sc.found.purge}
+		sc.found = findings{purge: sc.found.purge, answers: sc.found.answers}
 		r.memory.met.Forget(sc.key())
 	}
 	o = sc.scrubbed(o)
@@ -104,16 +104,34 @@ func (r *Reconciler) keepCompiled(sc *scope, o outcome) {
 // was read too early; the outcome still holds for its generation, so it is settled
 // again upon what is there now, unless that is newer than the outcome.
 func (r *Reconciler) writeOutcome(ctx context.Context, sc *scope, o outcome) (written bool, err error) {
-	if o.kept && (sc.found == findings{} || sc.found == findings{request: sc.stack.Status.LastHandledReconcileAt}) {
+	if o.kept && sc.found.empty(&sc.stack.Status) {
 		return false, nil // the usual case: there is nothing to compare
 	}
 	next := func(was v1alpha1.StackStatus) v1alpha1.StackStatus {
 		return settle(was, sc.stack, sc.found, o, r.Now())
 	}
 	return r.status.Update(ctx, sc.stack, next, func(live *v1alpha1.Stack) bool {
+		if showsLock(&live.Status, sc.epoch) {
+			return true // only this process wrote since the run began
+		}
 		sc.was = live.Status
 		return !o.lost && live.Status.ObservedGeneration <= sc.stack.Generation
 	})
+}
+
+// amend changes fields of status that do not depend on the outcome of a reconcile.
+func (r *Reconciler) amend(ctx context.Context, stack *v1alpha1.Stack, change func(*v1alpha1.StackStatus)) error {
+	_, err := r.status.Update(ctx, stack, func(was v1alpha1.StackStatus) v1alpha1.StackStatus {
+		next := was.DeepCopy()
+		change(next)
+		return *next
+	}, func(*v1alpha1.Stack) bool { return true })
+	return err
+}
+
+// showsLock reports whether status shows the run of an epoch as going on.
+func showsLock(status *v1alpha1.StackStatus, epoch int64) bool {
+	return status.Lock != nil && status.Lock.Epoch == epoch
 }
 
 // eventOf is the Event of a reconcile, or nil. A new reason of Ready is told even if the

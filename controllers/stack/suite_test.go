@@ -299,9 +299,12 @@ type single struct{ prometheus.Metric }
 func (s single) Describe(ch chan<- *prometheus.Desc) { ch <- s.Desc() }
 func (s single) Collect(ch chan<- prometheus.Metric) { ch <- s.Metric }
 
-// reconcile runs one reconcile at once, beside the queue.
+// reconcile runs one reconcile at once, beside the queue, and waits for the run that it starts.
 func (o *operator) reconcile(stack *v1alpha1.Stack) ctrl.Result {
 	o.Helper()
+	idle := func(g gomega.Gomega) { g.Expect(o.reconciler.runner.Active(keyOf(stack)) == nil).To(gomega.BeTrue()) }
+	o.eventually(idle)
+	defer o.eventually(idle)
 	result, err := o.reconciler.Reconcile(o.Context(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(stack)})
 	o.Expect(err).NotTo(gomega.HaveOccurred())
 	return result

@@ -11,6 +11,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/request"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
@@ -62,7 +63,7 @@ func TestSurfacesLaw(t *testing.T) {
 		recorder := events.NewFakeRecorder(1)
 		r := New(Reconciler{Events: recorder})
 		for what, o := range outcomesOf(name, text) {
-			found := findings{request: requestToken(name), approval: &handledApproval{digest: approvalToken(text)}}
+			found := findings{request: request.Token(name), approval: &handledApproval{digest: approvalToken(text)}}
 			status := settle(v1alpha1.StackStatus{}, stackAt(1), found, o, noon)
 			for _, c := range status.Conditions {
 				if len(c.Message) > clip.MaxMessage || !seenLines(c.Message) {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
-	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -46,7 +45,7 @@ func (r *Reconciler) vanished(ctx context.Context, p *state.Partition) (bool, er
 		return false, err
 	}
 	key, uid := ownerOf(p)
-	r.runs.stop(key, uid)
+	r.stopRun(key, uid)
 	if err := r.Leases.Delete(ctx, key, uid); err != nil {
 		return false, err
 	}
@@ -77,15 +76,6 @@ func (r *Reconciler) vanished(ctx context.Context, p *state.Partition) (bool, er
 	ctrl.LoggerFrom(ctx).Info("a Stack is gone without its finalizer; its names are free and its record is kept",
 		"stack", key, "partition", p.ID, "resources", now.Resources)
 	return true, nil
-}
-
-// stop hands over the run of a Stack that does not exist any more: nothing new starts.
-func (r *runs) stop(key types.NamespacedName, uid types.UID) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if under, ok := r.under[key]; ok && under.run.scope.stack.UID == uid {
-		under.run.interrupt(apply.ErrHandOver)
-	}
 }
 
 // goneStack ends what a Stack left that is gone, if it left anything that lives.

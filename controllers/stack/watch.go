@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
@@ -35,6 +36,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options controller.Optio
 	if err := index.IndexField(context.Background(), &v1alpha1.Stack{}, indexSource, sourceObjects); err != nil {
 		return err
 	}
+	if err := mgr.Add(manager.RunnableFunc(r.handOverAtShutdown)); err != nil {
+		return err
+	}
 	options.NewQueue = r.newQueue(options.MaxConcurrentReconciles)
 	if options.LogConstructor == nil {
 		log := mgr.GetLogger().WithValues("controller", controllerName)
@@ -48,6 +52,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options controller.Optio
 	watches := ctrl.NewControllerManagedBy(mgr).
 		Named(controllerName).
 		WithOptions(options).
+		WatchesRawSource(r.runner).
 		Watches(&v1alpha1.Stack{}, r.stackEvents()).
 		WatchesMetadata(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(r.Views.WaitingOn))
 	for _, kind := range source.WatchedKinds() {
@@ -97,15 +102,6 @@ func (r *Reconciler) wakeConflicting(ctx context.Context, e event.DeleteEvent, q
 			enqueue(queue, fairqueue.Request, &stacks.Items[i])
 		}
 	}
-}
-
-// reconcileRequest is the token of the last request to reconcile, "" without one.
-func reconcileRequest(object metav1.Object) string {
-	annotations := object.GetAnnotations()
-	if token := annotations[v1alpha1.AnnotationReconcileRequestedAt]; token != "" {
-		return token
-	}
-	return annotations[v1alpha1.AnnotationFluxRequestedAt]
 }
 
 func approvalOf(object metav1.Object) string {

@@ -596,6 +596,42 @@ spec:
                 - summary
                 - text
                 type: object
+              requests:
+                description: |-
+                  Requests echoes the cancel, unlock and purge annotations that were answered. An entry
+                  goes when its annotation is removed.
+                items:
+                  description: RequestEcho says what became of a request annotation.
+                  properties:
+                    at:
+                      description: At is when the request was answered.
+                      format: date-time
+                      type: string
+                    kind:
+                      description: Kind of the request, such as Cancel or Unlock.
+                      type: string
+                    outcome:
+                      description: Outcome is Handled or Refused. Events give the
+                        details.
+                      enum:
+                      - Handled
+                      - Refused
+                      type: string
+                    token:
+                      description: |-
+                        Token is the value of the annotation, or its digest if it is longer than 253 bytes or
+                        holds invisible characters.
+                      type: string
+                  required:
+                  - at
+                  - kind
+                  - outcome
+                  - token
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - kind
+                x-kubernetes-list-type: map
               state:
                 description: State is about the recorded resources.
                 properties:
@@ -613,6 +649,36 @@ spec:
                 - resources
                 - serial
                 type: object
+              waitingFor:
+                description: WaitingFor is what blocks progress. It is absent when
+                  nothing does.
+                items:
+                  description: WaitingFor is something that blocks progress.
+                  properties:
+                    kind:
+                      description: Kind is Approval, Lock, Memory, RunSlot or Run.
+                      type: string
+                    name:
+                      description: Name is the digest of the plan for Approval, and
+                        the epoch for Run.
+                      type: string
+                    reason:
+                      description: |-
+                        Reason says for Run what waits for its end: Deleted, Suspended, Changed or
+                        ApprovalChanged. Otherwise it is the reason that the conditions give.
+                      type: string
+                    since:
+                      description: Since is when the wait began.
+                      format: date-time
+                      type: string
+                  required:
+                  - kind
+                  - reason
+                  - since
+                  type: object
+                maxItems: 5
+                type: array
+                x-kubernetes-list-type: atomic
             type: object
         required:
         - spec

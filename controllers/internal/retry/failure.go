@@ -32,11 +32,11 @@ func (f *Failure) MinDelay() time.Duration {
 func (f *Failure) Stalls() bool { return f.Class == model.ClassUser }
 
 // Count returns status.failure after an attempt; failed is nil if the attempt did not fail.
-// Waiting for a lock or for memory leaves the count, and a failure that stalls counts once
+// Waiting for a lock, memory or a slot leaves the count, and a failure that stalls counts once
 // however often it is seen. delay is the one that the object is queued with, jitter included.
 func Count(was *v1alpha1.Failure, failed *Failure, when When, delay time.Duration, now time.Time) *v1alpha1.Failure {
 	if failed == nil {
-		if was != nil && (when == Poll || when == Memory) {
+		if was != nil && (when == Poll || when == Memory || when == Slot) {
 			begun := *was
 			begun.NextRetryTime = nil
 			return &begun

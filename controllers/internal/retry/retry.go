@@ -24,6 +24,7 @@ const (
 	Poll                 // while somebody else holds its lock
 	Soon                 // when the cache has caught up
 	Memory               // while it waits for memory
+	Slot                 // when the runner wakes it with a run slot
 )
 
 // Delays that an object does not set.

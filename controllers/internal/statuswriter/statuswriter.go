@@ -6,6 +6,7 @@ package statuswriter
 
 import (
 	"context"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -27,6 +28,7 @@ type Writer[O client.Object, S any] struct {
 	Status func(O) *S
 
 	written observation.Cache[string] // resourceVersion of the last write
+	noting  sync.Mutex                // keeps concurrent writes from moving it back
 }
 
 // Read returns an object from the cache, or from the API server while the cache lacks the
@@ -59,7 +61,11 @@ func (w *Writer[O, S]) Write(ctx context.Context, object O, next S) (written boo
 		return false, err
 	}
 	w.adopt(object, changed)
-	w.written.Put(client.ObjectKeyFromObject(object), object.GetResourceVersion())
+	w.noting.Lock()
+	defer w.noting.Unlock()
+	if key := client.ObjectKeyFromObject(object); !w.stale(key, object.GetResourceVersion()) {
+		w.written.Put(key, object.GetResourceVersion())
+	}
 	return true, nil
 }
 
@@ -86,6 +92,8 @@ func (w *Writer[O, S]) Update(ctx context.Context, object O, next func(S) S, sti
 
 func (w *Writer[O, S]) adopt(object, newer O) {
 	object.SetResourceVersion(newer.GetResourceVersion())
+	// A later patch of the finalizers replaces the whole list and relies on the version.
+	object.SetFinalizers(newer.GetFinalizers())
 	*w.Status(object) = *w.Status(newer)
 }
 

@@ -1,0 +1,36 @@
+package v1alpha1
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// WaitingFor is something that blocks progress.
+type WaitingFor struct {
+	// Kind is Approval, Lock, Memory, RunSlot or Run.
+	Kind string `json:"kind"`
+	// Name is the digest of the plan for Approval, and the epoch for Run.
+	// +optional
+	Name string `json:"name,omitempty"`
+	// Reason says for Run what waits for its end: Deleted, Suspended, Changed or
+	// ApprovalChanged. Otherwise it is the reason that the conditions give.
+	Reason string `json:"reason"`
+	// Since is when the wait began.
+	Since metav1.Time `json:"since"`
+}
+
+// Kinds of WaitingFor.
+const (
+	WaitApproval = "Approval"
+	WaitLock     = "Lock"
+	WaitMemory   = "Memory"
+	WaitRunSlot  = "RunSlot"
+	WaitRun      = "Run"
+)
+
+// Reasons of a WaitingFor of the kind Run.
+const (
+	WaitReasonDeleted   = "Deleted"
+	WaitReasonSuspended = "Suspended"
+	WaitReasonChanged   = "Changed"
+	WaitReasonApproval  = "ApprovalChanged"
+)

@@ -1,0 +1,59 @@
+package v1alpha1
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// RequestEcho says what became of a request annotation.
+type RequestEcho struct {
+	// Kind of the request, such as Cancel or Unlock.
+	Kind string `json:"kind"`
+	// Token is the value of the annotation, or its digest if it is longer than 253 bytes or
+	// holds invisible characters.
+	Token string `json:"token"`
+	// Outcome is Handled or Refused. Events give the details.
+	Outcome RequestOutcome `json:"outcome"`
+	// At is when the request was answered.
+	At metav1.Time `json:"at"`
+}
+
+// RequestOutcome is what became of a request.
+// +kubebuilder:validation:Enum=Handled;Refused
+type RequestOutcome string
+
+// Outcomes of a request. A refusal is explained in an Event with the reason "<Kind>Refused".
+const (
+	RequestHandled RequestOutcome = "Handled"
+	RequestRefused RequestOutcome = "Refused"
+)
+
+// Kinds of request.
+const (
+	RequestReconcile = "Reconcile"
+	RequestApprove   = "Approve"
+	RequestCancel    = "Cancel"
+	RequestUnlock    = "Unlock"
+	RequestPurge     = "Purge"
+)
+
+// Annotations by which people and tools ask something of a Stack (operator.md 1.4).
+const (
+	// AnnotationReconcileRequestedAt asks for a reconcile now; any new value is a new
+	// request, echoed in status.lastHandledReconcileAt.
+	AnnotationReconcileRequestedAt = "atlantide.io/reconcile-requested-at"
+	// AnnotationFluxRequestedAt is the same request as the flux command writes it.
+	AnnotationFluxRequestedAt = "reconcile.fluxcd.io/requestedAt"
+	// AnnotationApprove approves the pending plan that has exactly this digest,
+	// "sha256:" and 64 hex digits.
+	AnnotationApprove = "atlantide.io/approve"
+	// AnnotationCancel interrupts the run whose epoch it names, as status.lock shows it.
+	AnnotationCancel = "atlantide.io/cancel"
+	// AnnotationUnlock releases the lock that is held under the epoch it names. The run that
+	// held it can record nothing more.
+	AnnotationUnlock = "atlantide.io/unlock"
+	// AnnotationPurge forgets the orphaned partitions of the namespace that it names in full,
+	// separated by commas, and deletes their local files. "list", or "list:" and anything,
+	// asks which there are. Any new value is a new request, echoed in
+	// status.lastHandledPurge.
+	AnnotationPurge = "atlantide.io/purge"
+)

@@ -1,0 +1,92 @@
+package stack
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/fairqueue"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/request"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+)
+
+// requestTable lists every annotation that asks something of a Stack.
+func (r *Reconciler) requestTable() request.Table[*scope] {
+	return request.Table[*scope]{
+		{
+			Name: v1alpha1.RequestCancel, Annotations: []string{v1alpha1.AnnotationCancel}, Class: fairqueue.Edit,
+			Handle: request.Parsed(parseEpoch, r.cancel),
+		},
+		{
+			Name: v1alpha1.RequestUnlock, Annotations: []string{v1alpha1.AnnotationUnlock}, Class: fairqueue.Edit,
+			Handle: request.Parsed(parseEpoch, r.unlock),
+		},
+		{
+			Name: v1alpha1.RequestPurge, Annotations: []string{v1alpha1.AnnotationPurge}, Class: fairqueue.Request,
+			Guard:  func(sc *scope) bool { return sc.stack.DeletionTimestamp.IsZero() && sc.active == nil },
+			Handle: r.purge,
+			Echoed: func(sc *scope, token string) bool { return token == sc.stack.Status.LastHandledPurge },
+		},
+		{
+			Name: v1alpha1.RequestApprove, Annotations: []string{v1alpha1.AnnotationApprove}, Class: fairqueue.Edit,
+			Token: approvalToken,
+			Echoed: func(sc *scope, token string) bool {
+				early := sc.stack.Status.EarlyApproval
+				return token == sc.stack.Status.LastHandledApproval || early != nil && token == early.Digest
+			},
+		},
+		{
+			Name: v1alpha1.RequestReconcile, Annotations: []string{v1alpha1.AnnotationReconcileRequestedAt, v1alpha1.AnnotationFluxRequestedAt}, Class: fairqueue.Request,
+			Echoed: func(sc *scope, token string) bool { return token == sc.stack.Status.LastHandledReconcileAt },
+		},
+	}
+}
+
+// handleRequests carries out the pending requests. One that fails does not stop the reconcile.
+func (r *Reconciler) handleRequests(ctx context.Context, sc *scope) {
+	var err error
+	if sc.found.answers, err = r.requests.Handle(ctx, sc, sc.requests, sc.stack.Status.Requests); err != nil {
+		sc.unrecorded = true
+		ctrl.LoggerFrom(ctx).Info("a request is tried again", "error", err.Error())
+	}
+	for _, a := range sc.found.answers {
+		if a.Refusal != nil {
+			r.emit(sc.stack, notice.Warning(a.Kind+string(v1alpha1.RequestRefused), a.Kind, said(a.Refusal)))
+		}
+	}
+}
+
+func parseEpoch(value string) (int64, error) {
+	epoch, err := strconv.ParseInt(value, 10, 64)
+	if err != nil || epoch < 1 {
+		return 0, model.Errorf(model.LockError, model.ClassUser, "'%s' is not an epoch; give the number in status.lock.epoch", nameOf(value, 64))
+	}
+	return epoch, nil
+}
+
+// cancel interrupts the run that holds an epoch (EX-36).
+func (r *Reconciler) cancel(_ context.Context, sc *scope, epoch int64) error {
+	if sc.active != nil && sc.active.epoch.Load() == epoch {
+		sc.active.interrupt(errCancelled)
+		return nil
+	}
+	if showsLock(&sc.stack.Status, epoch) {
+		return model.Errorf(model.LockError, model.ClassTransient, "the run of epoch %d belongs to another process, which has to cancel it", epoch)
+	}
+	return model.Errorf(model.LockError, model.ClassUser, "no run holds epoch %d, so nothing is cancelled; give the number in status.lock.epoch", epoch)
+}
+
+// unlock takes the lock away from the run that holds an epoch, alive or not (LS-11).
+func (r *Reconciler) unlock(ctx context.Context, sc *scope, epoch int64) error {
+	if err := r.Leases.Revoke(ctx, sc.key(), sc.stack.UID, epoch); err != nil {
+		return err
+	}
+	ctrl.LoggerFrom(ctx).Info("unlocked by request", "epoch", epoch)
+	r.emit(sc.stack, notice.Warning(v1alpha1.EventUnlocked, v1alpha1.RequestUnlock,
+		fmt.Sprintf("the lock of epoch %d was released by request; its run can record nothing more, and what is left is planned again", epoch)))
+	return nil
+}

@@ -1,0 +1,71 @@
+package stack
+
+import (
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/onsi/gomega"
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
+)
+
+func (l *land) answered(s *v1alpha1.Stack, kind, token string, outcome v1alpha1.RequestOutcome) {
+	l.Helper()
+	l.eventually(func(g gomega.Gomega) {
+		g.Expect(l.read(s).Status.Requests).To(gomega.ContainElement(gomega.And(
+			gomega.HaveField("Kind", kind), gomega.HaveField("Token", token), gomega.HaveField("Outcome", outcome))))
+	})
+}
+
+// LS-11: only the lock's own epoch unlocks. The run that held it is fenced, and another goes on.
+func TestUnlock(t *testing.T) {
+	t.Parallel()
+	l := newLand(t)
+	_, slow := l.operateSlowly(1)
+	s := l.slowStack(0)
+	l.running(slow, 1)
+	lock := l.read(s).Status.Lock
+	for _, wrong := range []string{"all", strconv.FormatInt(lock.Epoch+1, 10)} {
+		l.answered(l.edit(s, annotate(v1alpha1.AnnotationUnlock, wrong)), v1alpha1.RequestUnlock, wrong, v1alpha1.RequestRefused)
+	}
+	l.eventually(func(g gomega.Gomega) { g.Expect(l.events(s, "UnlockRefused")).NotTo(gomega.BeEmpty()) })
+	epoch := strconv.FormatInt(lock.Epoch, 10)
+	l.answered(l.edit(s, annotate(v1alpha1.AnnotationUnlock, epoch)), v1alpha1.RequestUnlock, epoch, v1alpha1.RequestHandled)
+	slow.clock.Step(time.Hour)
+	l.toldOnce(s, v1alpha1.ReasonLeaseLost)
+	l.Expect(l.files(l.applied(s))).To(gomega.HaveLen(2))
+	l.toldOnce(s, v1alpha1.EventUnlocked)
+	l.answered(s, v1alpha1.RequestUnlock, epoch, v1alpha1.RequestHandled)
+}
+
+// The lock of a dead holder need not be waited out, and the condition names its epoch.
+func TestUnlockOfADeadHolder(t *testing.T) {
+	t.Parallel()
+	l := newLand(t)
+	o := l.operate(func(s *settings) { s.locks = func(l *Locks) { l.TTL = time.Hour } })
+	s := l.applied(l.create(l.stackOf("s", file(`"f.txt"`, `"one"`))))
+	dead, err := o.reconciler.Leases.For(keyOf(s), s.UID).Acquire(t.Context())
+	l.Expect(err).NotTo(gomega.HaveOccurred())
+	dead.Abandon()
+	epoch := strconv.FormatInt(dead.Fence().Epoch, 10)
+	l.waitsFor(l.edit(s, setConfig(file(`"f.txt"`, `"two"`))), v1alpha1.WaitLock, v1alpha1.ReasonLeaseHeld)
+	l.Expect(meta.FindStatusCondition(l.read(s).Status.Conditions, v1alpha1.ConditionLocked).Message).To(gomega.ContainSubstring("its epoch is " + epoch))
+	l.answered(l.edit(s, annotate(v1alpha1.AnnotationUnlock, epoch)), v1alpha1.RequestUnlock, epoch, v1alpha1.RequestHandled)
+	l.Expect(l.files(l.applied(s))).To(gomega.HaveKeyWithValue("f.txt", "two"))
+}
+
+func FuzzParseEpoch(f *testing.F) {
+	for _, seed := range []string{"7", "0", "-1", "9223372036854775808", "\x1b[2J"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, value string) {
+		epoch, err := parseEpoch(value)
+		if (err == nil) != (epoch > 0) || err != nil && (model.ClassOf(err) != model.ClassUser || !safetext.Seen(err.Error())) {
+			t.Errorf("epoch %d, error %v", epoch, err)
+		}
+	})
+}
