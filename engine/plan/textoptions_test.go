@@ -76,3 +76,12 @@ func TestMovedSecretsAreNotTold(t *testing.T) {
 		}
 	}
 }
+
+func TestCreatesListTheirFieldsInFullDetailOnly(t *testing.T) {
+	p := mixedPlan(t, plan.Summary{Create: 1})
+	for detail, want := range map[plan.Detail]bool{plan.DetailFull: true, plan.DetailShort: false, plan.DetailNone: false} {
+		if text := p.TextWith(plan.TextOptions{Detail: detail}); strings.Contains(text, "+ content: 'new'") != want {
+			t.Errorf("%s:\n%s", detail, text)
+		}
+	}
+}
