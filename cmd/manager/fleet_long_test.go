@@ -14,6 +14,8 @@ import (
 	"github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 )
@@ -39,6 +41,8 @@ func TestFleet(t *testing.T) {
 	m.Expect(err).NotTo(gomega.HaveOccurred(), envFleet)
 	address := vacant(t)
 	m.args = append(m.args, "--metrics-bind-address="+address)
+	m.removeStacks() // those of earlier tests would be measured too
+	defer m.removeStacks()
 	m.start()
 	defer m.stop()
 	for i := range fleetNamespaces {
@@ -69,6 +73,18 @@ func TestFleet(t *testing.T) {
 	cpu = m.cpu()
 	<-time.After(time.Minute)
 	t.Logf("idle for a minute: %s of CPU; %s", m.cpu()-cpu, scrapeOf(address).since(ready, 1))
+}
+
+// removeStacks empties the test cluster, which all tests of the package share. No operator may be running.
+func (m *machine) removeStacks() {
+	m.Helper()
+	var stacks v1alpha1.StackList
+	m.Expect(m.client.List(m.Context(), &stacks)).To(gomega.Succeed())
+	release := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))
+	for i := range stacks.Items {
+		m.Expect(m.client.Patch(m.Context(), &stacks.Items[i], release)).To(gomega.Succeed())
+		m.Expect(client.IgnoreNotFound(m.client.Delete(m.Context(), &stacks.Items[i]))).To(gomega.Succeed())
+	}
 }
 
 // cpu is the user and system time that the process has used.
