@@ -29,6 +29,7 @@ type OperatorStore interface { //nolint:interfacebloat // the whole contract
 	Marks
 	Epochs
 	Partitions
+	Owners
 	SealingKeys
 	io.Closer
 	// Plans are the plan records of the store's partitions.

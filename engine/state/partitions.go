@@ -9,8 +9,8 @@ import (
 // Partitions is the life cycle of the partitions of one installation: made, ended, purged.
 type Partitions interface {
 	PartitionReader
-	// EnsurePartition makes the partition of a Stack unless it exists, and binds it to the
-	// installation for good. It fails with ErrForeignInstallation or ErrPartitionDeleted.
+	// EnsurePartition makes a partition that no Stack owns (see Owners for those), unless it
+	// exists. It fails with ErrForeignInstallation or ErrPartitionDeleted.
 	EnsurePartition(ctx context.Context, partition, namespace, name string) error
 	// ClaimStackNames makes the partition the owner of exactly these in-config stack names
 	// of its namespace, beside names that it has recorded rows under. A name that another
@@ -23,6 +23,9 @@ type Partitions interface {
 	// destroys of orphaned resources stay as the record of what was left behind, and why it
 	// ended is kept. A partition that does not exist, or was deleted before, is ended at any serial.
 	DeletePartition(ctx context.Context, partition string, serial int64, why Ending) (ended bool, err error)
+	// BeginPurge keeps an ended partition from being adopted, so that its files can be deleted. It
+	// reports false, and does nothing, if the partition lives or is not at this serial any more.
+	BeginPurge(ctx context.Context, partition string, serial int64) (begun bool, err error)
 	// PurgePartition forgets all that an ended partition of the namespace records, except its id,
 	// which is never reused. It may be repeated. A live partition is a user error and loses nothing.
 	PurgePartition(ctx context.Context, partition, namespace string) (Purged, error)
@@ -58,6 +61,8 @@ const (
 	EndedDestroyed Ending = "destroyed"
 	// EndedVanished: its owner went without letting it go.
 	EndedVanished Ending = "vanished"
+	// EndedPurging: a purge has begun, and part of what it records may be gone.
+	EndedPurging Ending = "purging"
 	// EndedPurged: what it recorded was forgotten by request or for its age.
 	EndedPurged Ending = "purged"
 )
@@ -65,7 +70,9 @@ const (
 // Partition is what a store tells of a partition beside its content.
 type Partition struct {
 	ID              string
+	Installation    string
 	Namespace, Name string // of the owner
+	OwnerUID        string // the last one, once it is ended
 	Ended           Ending
 	EndedAt         time.Time // zero while it lives
 	Serial          int64
@@ -73,7 +80,9 @@ type Partition struct {
 }
 
 // Orphaned reports whether nobody owns the partition and its record is still there.
-func (p *Partition) Orphaned() bool { return p.Ended == EndedOrphaned || p.Ended == EndedVanished }
+func (p *Partition) Orphaned() bool {
+	return p.Ended == EndedOrphaned || p.Ended == EndedVanished || p.Ended == EndedPurging
+}
 
 // Purged is what was forgotten with a partition.
 type Purged struct {

@@ -18,7 +18,8 @@ type Plans interface {
 	// Propose makes p the current record and returns what is recorded. In one
 	// transaction it
 	//   - drops p with ErrStalePlan when the current record's generation is not
-	//     p.Generation or its head is of a newer object generation,
+	//     p.Generation or its head is of a newer object generation, or when the partition
+	//     is bound to another UID than that of p.Head,
 	//   - drops p with ErrPlanApplying while the current record is Applying under the
 	//     epoch and holder that the partition still has; a run that died leaves such
 	//     a record until another run has claimed the partition,

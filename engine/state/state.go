@@ -4,7 +4,7 @@
 // snapshot file, the form of older releases.
 //
 // It must never know the language, a provider, a lock or Kubernetes. A partition is
-// named by an opaque id (the UID of a Stack in the operator); a caller sees one
+// named by an opaque id; a caller sees one
 // partition at a time (ST-17).
 package state
 

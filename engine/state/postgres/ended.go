@@ -13,10 +13,19 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
+// countResources counts what the partition p records.
+const countResources = `(select count(*) from nodes where partition_id = p.id) + (select count(*) from pending_destroys where partition_id = p.id)`
+
+// partitionColumns are those of the partition p, in the order of partitionFields.
+const partitionColumns = `p.id::text, p.installation, p.namespace, p.name, coalesce(p.owner_uid, ''), p.ended_by,
+	coalesce(p.deleted_at, '0001-01-01'), p.serial, ` + countResources
+
+func partitionFields(p *state.Partition) []any {
+	return []any{&p.ID, &p.Installation, &p.Namespace, &p.Name, &p.OwnerUID, &p.Ended, &p.EndedAt, &p.Serial, &p.Resources}
+}
+
 // selectPartitions reads partitions of the installation $1; a condition follows.
-const selectPartitions = `select p.id, p.namespace, p.name, p.ended_by, coalesce(p.deleted_at, '0001-01-01'), p.serial,
-	  (select count(*) from nodes where partition_id = p.id) + (select count(*) from pending_destroys where partition_id = p.id)
-	from partitions p where p.installation = $1 `
+const selectPartitions = "select " + partitionColumns + " from partitions p where p.installation = $1 "
 
 func (s *Store) partitions(ctx context.Context, what, condition string, args ...any) (found []state.Partition, err error) {
 	err = s.read(ctx, what, func(ctx context.Context) error {
@@ -26,9 +35,7 @@ func (s *Store) partitions(ctx context.Context, what, condition string, args ...
 		}
 		found, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (state.Partition, error) {
 			var p state.Partition
-			var id uuid.UUID
-			err := row.Scan(&id, &p.Namespace, &p.Name, &p.Ended, &p.EndedAt, &p.Serial, &p.Resources)
-			p.ID = id.String()
+			err := row.Scan(partitionFields(&p)...)
 			return p, err
 		})
 		return err
@@ -78,13 +85,13 @@ func (s *Store) LivePartitions(ctx context.Context, after string, limit int) ([]
 
 // Orphans implements state.PartitionReader.
 func (s *Store) Orphans(ctx context.Context, namespace string, limit int) ([]state.Partition, error) {
-	return s.partitions(ctx, "read the orphans of a namespace", `and p.namespace = $2 and p.ended_by in ('orphaned', 'vanished')
+	return s.partitions(ctx, "read the orphans of a namespace", `and p.namespace = $2 and p.ended_by in ('orphaned', 'vanished', 'purging')
 		order by p.deleted_at desc, p.id limit $3`, namespace, limit)
 }
 
 // OrphansBefore implements state.PartitionReader.
 func (s *Store) OrphansBefore(ctx context.Context, before time.Time, limit int) ([]state.Partition, error) {
-	return s.partitions(ctx, "read old orphans", `and p.ended_by in ('orphaned', 'vanished') and p.deleted_at < $2
+	return s.partitions(ctx, "read old orphans", `and p.ended_by in ('orphaned', 'vanished', 'purging') and p.deleted_at < $2
 		order by p.deleted_at, p.id limit $3`, before, limit)
 }
 
@@ -102,11 +109,29 @@ func (s *Store) Unowned(ctx context.Context, namespace string, ids []string) (un
 	return unowned, err
 }
 
+// BeginPurge implements state.Partitions.
+func (s *Store) BeginPurge(ctx context.Context, partition string, serial int64) (begun bool, err error) {
+	id, err := parsePartition(partition)
+	if err != nil {
+		return false, err
+	}
+	err = s.do(ctx, "begin to purge partition "+partition, func(ctx context.Context) error {
+		tag, err := s.pool.Exec(asWrite(ctx), `update partitions set ended_by = 'purging'
+			where id = $1 and installation = $2 and serial = $3 and deleted_at is not null
+			  and not exists (select from schema_migrations where version > $4)`, id, s.options.Installation, serial, supportedVersion)
+		if begun = tag.RowsAffected() == 1; err != nil || begun {
+			return err
+		}
+		return s.writable(ctx)
+	})
+	return begun, err
+}
+
 // purgeBatch is how many rows one statement of a purge deletes: none holds locks for long.
 const purgeBatch = 1000
 
 // PurgePartition implements state.Partitions. Every statement checks again, under the lock of
-// the partition's row, that it is ended.
+// the partition's row, that it is ended, and marks it so that nobody adopts half a record.
 func (s *Store) PurgePartition(ctx context.Context, partition, namespace string) (state.Purged, error) {
 	purged := state.Purged{Resources: map[string]int{}}
 	id, err := parsePartition(partition)
@@ -115,7 +140,8 @@ func (s *Store) PurgePartition(ctx context.Context, partition, namespace string)
 	}
 	what := "purge partition " + partition
 	for _, table := range []struct{ name, provider string }{{"nodes", "t.provider"}, {"pending_destroys", "coalesce(t.row ->> 'provider', '')"}} {
-		statement := fmt.Sprintf(`with ended as (`+endedPartition+`), gone as (
+		statement := fmt.Sprintf(`with ended as (`+endedPartition+`),
+			marked as (update partitions p set ended_by = 'purging' from ended where p.id = ended.id), gone as (
 			  delete from %s t using ended where t.partition_id = ended.id and t.ctid = any(array(select ctid from %s where partition_id = $1 limit $5))
 			  returning %s as provider
 			) select provider, count(*) from gone group by provider`, table.name, table.name, table.provider)
@@ -155,7 +181,7 @@ func (s *Store) PurgePartition(ctx context.Context, partition, namespace string)
 }
 
 // endedPartition finds the partition $1 of installation $2 and namespace $3 if it is ended,
-// and keeps it as it is. Nothing ever makes an ended one live again, or gives it a holder.
+// and locks its row.
 const endedPartition = `select id from partitions where id = $1 and installation = $2 and namespace = $3 and deleted_at is not null and holder = ''
 	and not exists (select from schema_migrations where version > $4) for update`
 

@@ -142,6 +142,9 @@ func TestNewerSchema(t *testing.T) {
 			return err
 		},
 		"EnsureInstallationID":  func() error { _, err := running.EnsureInstallationID(ctx, partition, first, partition); return err },
+		"Bind":                  func() error { _, _, err := running.Bind(ctx, state.Owner{Name: "new", UID: "u"}, ""); return err },
+		"BeginPurge":            func() error { _, err := running.BeginPurge(ctx, partition, 1); return err },
+		"Heartbeat":             func() error { return running.Heartbeat(ctx) },
 		"RecordSealingKey":      func() error { _, err := running.RecordSealingKey(ctx, "", "00000000"); return err },
 		"Mark":                  func() error { return running.Mark(ctx, partition, 1, "x") },
 		"a replica that starts": func() error { _, err := open(t, dsn).Load(ctx, partition); return err },
@@ -156,7 +159,7 @@ func TestNewerSchema(t *testing.T) {
 	}
 
 	reads := []string{"Load", "Serial", "Holds", "Checks", "Marked", "SealingKey", "HoldsKeyed", "Partition", "PartitionsNamed", "LivePartitions", "Orphans", "OrphansBefore",
-		"Unowned", "Plans.Current", "Plans", "Close", "Label"}
+		"Unowned", "PartitionOf", "Plans.Current", "Plans", "Close", "Label"}
 	for prefix, value := range map[string]any{"": running, "Plans.": running.Plans()} {
 		for m := range reflect.TypeOf(value).Methods() {
 			if name := prefix + m.Name; methods[name] == nil && !slices.Contains(reads, name) {

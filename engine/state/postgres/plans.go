@@ -55,8 +55,9 @@ func (p planRecords) Propose(ctx context.Context, partition string, proposed *st
 func propose(ctx context.Context, tx pgx.Tx, id uuid.UUID, proposed *state.PlanRecord) (*state.PlanRecord, error) {
 	var live model.Fence
 	var version int64
-	err := tx.QueryRow(asQuery(ctx), `select epoch, holder, (select coalesce(max(version), 0) from schema_migrations)
-		from partitions where id = $1 and deleted_at is null for no key update`, id).Scan(&live.Epoch, &live.Holder, &version)
+	var owner *string
+	err := tx.QueryRow(asQuery(ctx), `select epoch, holder, owner_uid, (select coalesce(max(version), 0) from schema_migrations)
+		from partitions where id = $1 and deleted_at is null for no key update`, id).Scan(&live.Epoch, &live.Holder, &owner, &version)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, stateError(model.ClassUnknown, nil, fmt.Sprintf("record a plan: partition %s does not exist or was deleted", id))
 	}
@@ -69,6 +70,9 @@ func propose(ctx context.Context, tx pgx.Tx, id uuid.UUID, proposed *state.PlanR
 	current, err := currentPlan(ctx, tx, id)
 	if err != nil {
 		return nil, err
+	}
+	if owner != nil && *owner != proposed.Head.UID {
+		return current, stateError(model.ClassTransient, state.ErrStalePlan, fmt.Sprintf("record a plan: partition %s was adopted by a later Stack of the name", id))
 	}
 	if err := admit(current, proposed, live); err != nil {
 		return current, err

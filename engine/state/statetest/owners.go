@@ -1,0 +1,164 @@
+package statetest
+
+import (
+	"errors"
+	"sync"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
+)
+
+func newOwner() state.Owner {
+	return state.Owner{Namespace: "team-a", Name: uuid.NewString(), UID: uuid.NewString()}
+}
+
+func bind(t testing.TB, s state.OperatorStore, owner state.Owner, preferred string) *state.Partition {
+	t.Helper()
+	p, _, err := s.Bind(t.Context(), owner, preferred)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+func testBind(t testing.TB, fresh NewDatabase) {
+	open := fresh(t)
+	ours, theirs := open(installation), open("other")
+	for _, c := range []struct {
+		reason           string
+		by               state.OperatorStore // that has an earlier partition of the name
+		nodes            int
+		ended            state.Ending
+		adopted, refused bool
+	}{
+		{"an orphan is adopted", ours, 1, state.EndedOrphaned, true, false},
+		{"one that was destroyed is not", ours, 0, state.EndedDestroyed, false, false},
+		{"one that lives keeps the name", ours, 0, "", false, true},
+		{"what vanished would be made twice", ours, 1, state.EndedVanished, false, true},
+		{"unless it records nothing", ours, 0, state.EndedVanished, false, false},
+		{"another installation has the name before its first run", theirs, 0, "", false, true},
+		{"its orphans are not ours to adopt", theirs, 1, state.EndedOrphaned, false, true},
+		{"what it destroyed is in nobody's way", theirs, 0, state.EndedDestroyed, false, false},
+	} {
+		owner := newOwner()
+		earlier, serial := FilledPartition(t, c.by, owner.Namespace, owner.Name, c.nodes)
+		if c.ended != "" {
+			EndPartition(t, c.by, earlier, serial, c.ended)
+		}
+		p, adopted, err := ours.Bind(t.Context(), owner, earlier)
+		found, refused := errors.AsType[*state.ElsewhereError](err)
+		owned, lookErr := ours.PartitionOf(t.Context(), owner.UID)
+		switch {
+		case refused != c.refused, adopted != c.adopted, (err != nil) != refused, lookErr != nil, (owned == nil) != refused:
+			t.Errorf("%s: adopted %t, %v; owns %+v, %v", c.reason, adopted, err, owned, lookErr)
+		case refused && (len(found.Own)+len(found.Foreign) != 1 || (len(found.Own) == 1) != (c.by == ours)):
+			t.Errorf("%s: %+v", c.reason, *found)
+		case !refused && ((p.ID == earlier) != adopted || p.ID == owner.UID || p.Ended != "" || p.ID != bind(t, ours, owner, "").ID):
+			t.Errorf("%s: %+v", c.reason, p)
+		}
+		abroad := state.Owner{Namespace: "team-b", Name: owner.Name, UID: uuid.NewString()}
+		if bind(t, ours, abroad, earlier).ID == earlier {
+			t.Errorf("%s: another namespace got the partition", c.reason)
+		}
+		if _, err := theirs.PartitionOf(t.Context(), abroad.UID); !errors.Is(err, state.ErrForeignInstallation) {
+			t.Errorf("%s: the same Stack in another installation: %v", c.reason, err)
+		}
+	}
+}
+
+func testBindPrefers(t testing.TB, fresh NewDatabase) {
+	s, id := fresh(t)(installation), uuid.NewString()
+	for _, c := range []struct {
+		reason, preferred string
+		taken             bool
+	}{
+		{"an unused id", id, true},
+		{"one that is in use", id, false},
+		{"no UUID", "../x", false},
+		{"that of the command line", state.CommandLinePartition, false},
+	} {
+		if p := bind(t, s, newOwner(), c.preferred); (p.ID == c.preferred) != c.taken {
+			t.Errorf("%s: %+v", c.reason, p)
+		}
+	}
+}
+
+// Of two installations that see a name for the first time, one gets it.
+func testBindRaces(t testing.TB, fresh NewDatabase) {
+	open := fresh(t)
+	ours, theirs := open(installation), open("other")
+	for range 20 {
+		owner := newOwner()
+		rival := state.Owner{Namespace: owner.Namespace, Name: owner.Name, UID: uuid.NewString()}
+		var both sync.WaitGroup
+		var rivalErr error
+		both.Go(func() { _, _, rivalErr = theirs.Bind(t.Context(), rival, "") })
+		_, _, err := ours.Bind(t.Context(), owner, "")
+		if both.Wait(); (err == nil) == (rivalErr == nil) {
+			t.Fatalf("%v, and the rival: %v", err, rivalErr)
+		}
+	}
+}
+
+// Nothing that was begun for the earlier owner reaches an adopted partition.
+func testReadoption(t testing.TB, fresh NewDatabase) {
+	s, owner := fresh(t)(installation), newOwner()
+	id := bind(t, s, owner, "").ID
+	late, stale := TakeEpoch(t, s, id, "late"), Proposal(0, 9, "d")
+	stale.Head.UID = owner.UID
+	EndPartition(t, s, id, 0, state.EndedOrphaned)
+	orphan := bind(t, s, owner, "")
+	if orphan.Ended != state.EndedOrphaned {
+		t.Errorf("the owner that let it go got it back: %+v", orphan)
+	}
+	owner.UID = uuid.NewString()
+	adopted := bind(t, s, owner, "")
+	wantKind(t, "its run", s.Commit(t.Context(), id, late, state.Batch{}), model.FencedWriteError)
+	if _, err := s.Plans().Propose(t.Context(), id, stale); !errors.Is(err, state.ErrStalePlan) {
+		t.Errorf("its plan: %v", err)
+	}
+	if ended, err := s.DeletePartition(t.Context(), id, orphan.Serial, state.EndedOrphaned); ended || err != nil {
+		t.Errorf("its deletion: %t, %v", ended, err)
+	}
+	EndPartition(t, s, id, adopted.Serial, state.EndedOrphaned)
+	if begun, err := s.BeginPurge(t.Context(), id, orphan.Serial); begun || err != nil {
+		t.Errorf("a purge that was meant for the first orphaning: %t, %v", begun, err)
+	}
+}
+
+func testAdoptionRacesAPurge(t testing.TB, fresh NewDatabase) {
+	s := fresh(t)(installation)
+	for i := range 20 {
+		owner := newOwner()
+		id, serial := FilledPartition(t, s, owner.Namespace, owner.Name, 1)
+		EndPartition(t, s, id, serial, state.EndedOrphaned)
+		var both sync.WaitGroup
+		var begun bool
+		var purgeErr error
+		both.Go(func() { begun, purgeErr = s.BeginPurge(t.Context(), id, serial+1) })
+		_, adopted, err := s.Bind(t.Context(), owner, "")
+		if both.Wait(); err != nil || purgeErr != nil || adopted == begun {
+			t.Fatalf("round %d: adopted %t (%v), purged %t (%v)", i, adopted, err, begun, purgeErr)
+		}
+		if last, err := s.Orphans(t.Context(), owner.Namespace, 1); begun && (len(last) == 0 || last[0].ID != id) {
+			t.Fatalf("a purge that was not finished is not found again: %+v, %v", last, err)
+		}
+	}
+}
+
+func testHeartbeat(t testing.TB, fresh NewDatabase) {
+	open, owner := fresh(t), newOwner()
+	ours, theirs := open(installation), open("other")
+	FilledPartition(t, theirs, owner.Namespace, owner.Name, 1)
+	for _, beating := range []state.OperatorStore{ours, theirs, theirs} {
+		wantKind(t, "a heartbeat", beating.Heartbeat(t.Context()), "")
+		_, _, err := ours.Bind(t.Context(), owner, "")
+		found, ok := errors.AsType[*state.ElsewhereError](err)
+		if !ok || found.Foreign[0].Installation != "other" || found.Foreign[0].Silent == (beating == theirs) {
+			t.Errorf("%#v, %v", found, err)
+		}
+	}
+}
