@@ -62,7 +62,7 @@ const (
 	// another installation owns this Stack's state.
 	ReasonStateKeyConflict = "StateKeyConflict"
 	// ReasonStateElsewhere: resources of an earlier Stack of this name, which vanished
-	// without its finalizer, are still recorded.
+	// without its finalizer, are still recorded, or another installation has this namespace and name.
 	ReasonStateElsewhere = "StateElsewhere"
 	// ReasonSuspended: spec.suspend is set.
 	ReasonSuspended = "Suspended"
@@ -78,6 +78,7 @@ const (
 	EventApprovalDigestMismatch = "ApprovalDigestMismatch"
 	EventPlanViewNotOwned       = "PlanViewNotOwned"
 	EventSuspended              = ReasonSuspended
+	EventReadopted              = "Readopted"
 	EventOrphaned               = "Orphaned"
 	EventDestroyed              = "Destroyed"
 	// EventApproved: a run started under an approval; the note names digest and field manager.

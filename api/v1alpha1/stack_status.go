@@ -152,6 +152,10 @@ type StackApplied struct {
 
 // StackState is about the recorded resources.
 type StackState struct {
+	// Key is the id of the partition that records the resources. It also names the folder of the
+	// Stack's local files. It is absent only in a status that an earlier release wrote.
+	// +optional
+	Key string `json:"key,omitempty"`
 	// Serial moves with every committed change of the state.
 	Serial int64 `json:"serial"`
 	// Resources counts the recorded resources, replaced ones that are not destroyed

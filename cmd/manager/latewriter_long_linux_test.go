@@ -160,7 +160,7 @@ func (v *rivals) applied(s *v1alpha1.Stack) {
 func (v *rivals) holding(s *v1alpha1.Stack, content string) (names []string) {
 	v.Helper()
 	for i := range fleetSize {
-		got, err := os.ReadFile(filepath.Join(v.root, s.Namespace, string(s.UID), fmt.Sprintf("f%d.txt", i)))
+		got, err := os.ReadFile(filepath.Join(v.root, s.Namespace, s.Status.State.Key, fmt.Sprintf("f%d.txt", i)))
 		if err != nil {
 			v.Fatal(err)
 		}

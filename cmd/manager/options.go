@@ -32,6 +32,7 @@ type options struct {
 	leaseNamespace string
 	installation   string
 	stateDSN       string
+	stateSchema    string
 	localDataRoot  string
 	localQuota     local.Quota
 	sealingKey     string
@@ -61,6 +62,7 @@ func parse(args []string, output io.Writer) (*options, error) {
 	f.StringVar(&o.kubeconfig, "kubeconfig", "", "kubeconfig `file`; without it $KUBECONFIG, the pod's own account, or ~/.kube/config")
 	f.StringVar(&o.leaseNamespace, "lease-namespace", "atlantide-system", "`namespace` of the operator's Leases; tenants must not have access to it")
 	f.StringVar(&o.installation, "installation", "", "`id` under which this operator owns state in a database that several may share; without it the UID of namespace kube-system and the lease namespace")
+	f.StringVar(&o.stateSchema, "state-schema", "", "Postgres schema `name` of the state store, atlantide unless given; within one, a namespace and name belongs to one installation")
 	f.StringVar(&o.stateDSN, "state-dsn", "", "Postgres connection `string` of the state store; prefer the environment variable "+envDSN+", which other users of the machine cannot read")
 	f.StringVar(&o.sealingKey, "sealing-key-secret", stack.DefaultSealingKey, "`name` of the Secret in --lease-namespace with the keys that sensitive values are recorded under: data \"key\", and \"key-…\" for those before it, 32 bytes each; made at the first start")
 	f.StringVar(&o.localDataRoot, "local-data-root", "", "`folder` below which local.File resources of Stacks are written; without it they are refused")

@@ -62,6 +62,7 @@ func wire(ctx context.Context, config *rest.Config, o *options, installation str
 	// The store outlives ctx: what is in flight at the end is still recorded.
 	store, err := stores.OpenOperator(context.WithoutCancel(ctx), state.SchemeOf(o.stateDSN), state.Settings{
 		Address:      o.stateDSN,
+		Schema:       o.stateSchema,
 		Installation: installation,
 		Observe: func(kind string) {
 			if kind == state.ObserveWrite {
@@ -129,7 +130,7 @@ func addStacks(mgr manager.Manager, config *rest.Config, o *options, installatio
 	if err != nil {
 		return nil, err
 	}
-	return stacks, mgr.Add(manager.RunnableFunc(stacks.KeepSweeping)) // where the leader is
+	return stacks, errors.Join(mgr.Add(manager.RunnableFunc(stacks.KeepSweeping)), mgr.Add(manager.RunnableFunc(stacks.KeepBeating))) // where the leader is
 }
 
 // identity names this process among all holders of Leases: the pod where there is one.

@@ -58,12 +58,12 @@ func TestWhatARunPutsOffIsPlannedNext(t *testing.T) {
 			before := slices.Sorted(maps.Keys(l.files(s)))
 			o.stop()
 			store := l.direct()
-			snapshot, err := store.Load(t.Context(), string(s.UID))
+			snapshot, err := store.Load(t.Context(), l.partitionID(s))
 			l.Expect(err).NotTo(gomega.HaveOccurred())
 			marked := *snapshot.Rows["demo:local.File:b"]
 			marked.InputHash = ""
 			fence := l.take(store, s, "another run")
-			l.Expect(store.Commit(t.Context(), string(s.UID), fence, state.Batch{PutRows: []*state.Row{&marked}})).To(gomega.Succeed())
+			l.Expect(store.Commit(t.Context(), l.partitionID(s), fence, state.Batch{PutRows: []*state.Row{&marked}})).To(gomega.Succeed())
 			l.edit(s, setConfig(named("2")))
 			o = l.operate()
 			l.eventually(func(g gomega.Gomega) {

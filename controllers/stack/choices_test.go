@@ -86,7 +86,7 @@ func TestChoicesReachTheEngine(t *testing.T) {
 		set.engine = func(e Engine) Engine { return asked{e, &apply, &destroy, &refresh} }
 	})
 	s := l.applied(l.create(l.stackOf("greeting", variantA(), halting, destroyed, func(s *v1alpha1.Stack) { s.Spec.Parallelism = new(int32(7)) })))
-	o.reconciler.survey(t.Context(), &scope{stack: s}, &notedHandle{}, "the dead")
+	o.reconciler.survey(t.Context(), &scope{stack: s, bound: *l.partition(s)}, &notedHandle{}, "the dead")
 	l.remove(s)
 	l.gone(s)
 	if r := apply.Load(); r.OnFailure != plan.OnFailureHalt || r.Parallelism != 7 || r.Secrets == nil || !r.Secrets.Seals() {

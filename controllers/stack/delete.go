@@ -2,7 +2,6 @@ package stack
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -28,6 +27,12 @@ func (r *Reconciler) delete(ctx context.Context, sc *scope) outcome {
 		return outcome{label: labelGone, kept: true}
 	}
 	sc.found.request = sc.requests[v1alpha1.RequestReconcile].Token
+	switch found, err := r.findPartition(ctx, sc); {
+	case err != nil:
+		return refused(err, stageDestroy)
+	case !found:
+		return r.removeFinalizer(ctx, sc, state.EndedDestroyed, nil)
+	}
 	current, err := r.Store.Plans().Current(ctx, sc.partition())
 	if err != nil {
 		return refused(err, stageDestroy)
@@ -44,7 +49,8 @@ func (r *Reconciler) delete(ctx context.Context, sc *scope) outcome {
 	switch {
 	case len(snapshot.Rows)+len(snapshot.Pending) == 0:
 		return r.finalize(ctx, sc, snapshot.Serial, state.EndedDestroyed, nil)
-	case deletionPolicy(sc.stack) == v1alpha1.DeletionOrphan:
+	case deletionPolicy(sc.stack) == v1alpha1.DeletionOrphan,
+		sc.bound.Ended != "": // let go already, under Orphan, by a reconcile that ended half-way
 		return r.orphan(ctx, sc, snapshot)
 	case sc.stack.Spec.Suspend:
 		return blocked(v1alpha1.ReasonDeletionSuspended, fmt.Sprintf(
@@ -79,7 +85,7 @@ func (r *Reconciler) orphan(ctx context.Context, sc *scope, snapshot *state.Snap
 func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.PlanRecord, snapshot *state.Snapshot) outcome {
 	// Secrets of the Stack may be gone before it; without its keys nothing sealed opens.
 	var err error
-	if sc.session, err = r.Secrets.Open(ctx, sc.stack); err != nil {
+	if sc.session, err = r.Secrets.Open(ctx, sc.stack, sc.partition()); err != nil {
 		return refused(err, stageDestroy)
 	}
 	if err := sc.room.set(ctx, sc, forPlan, recordSize(len(snapshot.Rows))); err != nil {
@@ -95,10 +101,6 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 		return notWritten(err, stageDestroy)
 	}
 	record, err := r.record(ctx, sc, pl)
-	if errors.Is(err, state.ErrPartitionDeleted) {
-		// They were let go already, under Orphan, by a reconcile that ended half-way.
-		return r.orphan(ctx, sc, snapshot)
-	}
 	if err != nil {
 		return refused(err, stageDestroy)
 	}
@@ -149,7 +151,15 @@ func (r *Reconciler) runDestroy(ctx context.Context, n *run, limit int64, destro
 // takes off the finalizer, with which the Stack is gone. The Lease comes first: one that
 // is held stands for a run that may still make something.
 func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why state.Ending, event *notice.Notice) outcome {
-	if err := r.Leases.Delete(ctx, sc.key(), sc.stack.UID); err != nil {
+	// Another replica may have finished this deletion, and a new Stack adopted the partition, before
+	// the serial was read. A later adoption moves the serial.
+	switch found, err := r.findPartition(ctx, sc); {
+	case err != nil:
+		return refused(err, stageDestroy)
+	case !found:
+		return lookAgain()
+	}
+	if err := r.Leases.Delete(ctx, sc.key(), sc.partition()); err != nil {
 		return refused(err, stageDestroy)
 	}
 	ended, err := r.Store.DeletePartition(ctx, sc.partition(), serial, why)
@@ -163,9 +173,13 @@ func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why 
 	if event != nil && r.memory.told.IsNew(sc.key(), event.Reason, string(sc.stack.UID)) {
 		r.emit(sc.stack, event)
 	}
+	return r.removeFinalizer(ctx, sc, why, event)
+}
+
+func (r *Reconciler) removeFinalizer(ctx context.Context, sc *scope, why state.Ending, event *notice.Notice) outcome {
 	before := sc.stack.DeepCopy()
 	controllerutil.RemoveFinalizer(sc.stack, v1alpha1.Finalizer)
-	err = r.Client.Patch(ctx, sc.stack, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+	err := r.Client.Patch(ctx, sc.stack, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 	if client.IgnoreNotFound(err) != nil {
 		*sc.stack = *before
 		return notWritten(err, stageDestroy)

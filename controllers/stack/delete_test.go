@@ -177,7 +177,7 @@ func TestInterruptedOrphaning(t *testing.T) {
 	s := l.applied(l.create(l.stackOf("greeting", variantA())))
 	o.stop()
 	l.remove(s)
-	ended, err := l.direct().DeletePartition(t.Context(), string(s.UID), s.Status.State.Serial, state.EndedOrphaned)
+	ended, err := l.direct().DeletePartition(t.Context(), l.partitionID(s), s.Status.State.Serial, state.EndedOrphaned)
 	if !ended || err != nil {
 		t.Fatalf("ended %v, %v", ended, err)
 	}
@@ -210,7 +210,7 @@ func TestRowThatLandsBeforeTheEnd(t *testing.T) {
 	store := l.direct()
 	land := sync.OnceFunc(func() {
 		fence := l.take(store, s, "another run")
-		l.Expect(store.Commit(l.Context(), string(s.UID), fence, state.Batch{PutRows: []*state.Row{{ID: "demo:local.File:late"}}})).To(gomega.Succeed())
+		l.Expect(store.Commit(l.Context(), l.partitionID(s), fence, state.Batch{PutRows: []*state.Row{{ID: "demo:local.File:late"}}})).To(gomega.Succeed())
 	})
 	l.operate(func(set *settings) {
 		set.state = func(s state.OperatorStore) state.OperatorStore { return overtakenState{s, land} }

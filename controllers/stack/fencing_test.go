@@ -34,12 +34,12 @@ import (
 type duel struct {
 	*land
 	stack types.NamespacedName
-	uid   types.UID
+	id    string
 	root  string
 }
 
 func newDuel(l *land, t *testing.T) *duel {
-	return &duel{land: l.under(t), stack: types.NamespacedName{Namespace: l.namespace, Name: "web"}, uid: types.UID(uuid.NewString()), root: t.TempDir()}
+	return &duel{land: l.under(t), stack: types.NamespacedName{Namespace: l.namespace, Name: "web"}, id: uuid.NewString(), root: t.TempDir()}
 }
 
 // process is one operator process as far as a run sees it, with a clock of its own.
@@ -67,7 +67,7 @@ func (d *duel) process(identity string, o processOptions) *process {
 		d.Fatal(err)
 	}
 	d.Cleanup(func() { _ = p.store.Close() })
-	if err := p.store.EnsurePartition(d.Context(), string(d.uid), d.stack.Namespace, d.stack.Name); err != nil {
+	if err := p.store.EnsurePartition(d.Context(), d.id, d.stack.Namespace, d.stack.Name); err != nil {
 		d.Fatal(err)
 	}
 	if p.seen = p.store; o.store != nil {
@@ -112,8 +112,8 @@ func (p *process) compile(config string) *ir.Compilation {
 func (p *process) apply(config, onFailure string) (*engine.Result, error) {
 	p.Helper()
 	return p.engine.Apply(p.Context(), engine.ApplyRequest{
-		Compilation: p.compile(config), Place: engine.Place{Partition: string(p.uid), Store: p.seen, Locker: p.leases.For(p.stack, p.uid)},
-		Owner: model.Owner{Installation: "test", Namespace: p.stack.Namespace, Partition: string(p.uid)}, OnFailure: onFailure,
+		Compilation: p.compile(config), Place: engine.Place{Partition: p.id, Store: p.seen, Locker: p.leases.For(p.stack, p.id)},
+		Owner: model.Owner{Installation: "test", Namespace: p.stack.Namespace, Partition: p.id}, OnFailure: onFailure,
 	})
 }
 
@@ -128,7 +128,7 @@ func (p *process) mustApply(config string) *engine.Result {
 
 func (p *process) snapshot() *state.Snapshot {
 	p.Helper()
-	s, err := p.store.Load(p.Context(), string(p.uid))
+	s, err := p.store.Load(p.Context(), p.id)
 	if err != nil {
 		p.Fatal(err)
 	}
@@ -432,11 +432,11 @@ func fight(p pairOf, onFailure, how string) (faults []string) {
 // breakLock breaks the lock as a person does (LS-11).
 func (p *process) breakLock() {
 	p.Helper()
-	holds, err := p.store.Holds(p.Context(), string(p.uid))
+	holds, err := p.store.Holds(p.Context(), p.id)
 	if err != nil {
 		p.Fatal(err)
 	}
-	if n, err := engine.BreakHolds(p.Context(), p.store, string(p.uid), holds); n != 1 || err != nil {
+	if n, err := engine.BreakHolds(p.Context(), p.store, p.id, holds); n != 1 || err != nil {
 		p.Fatalf("%d locks broken, %v", n, err)
 	}
 }
@@ -485,7 +485,7 @@ func (d *duel) wantFiles(names ...string) {
 		want[name] = true
 	}
 	got := map[string]bool{}
-	for name := range filesBelow(d.TB, d.root, d.stack.Namespace, string(d.uid)) {
+	for name := range filesBelow(d.TB, d.root, d.stack.Namespace, d.id) {
 		got[name] = true
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -139,7 +139,7 @@ func TestStoreRestored(t *testing.T) {
 	calls := o.spent().ProviderCalls
 	o.reconcile(s)
 	s = l.applied(s)
-	snapshot, err := l.direct().Load(t.Context(), string(s.UID))
+	snapshot, err := l.direct().Load(t.Context(), l.partitionID(s))
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	if o.spent().ProviderCalls == calls || serial >= later || snapshot.Rows["demo:local.File:greeting"].Properties["content"] != "hello world" ||
 		l.files(s)["out/greeting.txt"] != "hello world" || s.Status.State.Serial != snapshot.Serial {
@@ -250,7 +250,7 @@ func TestBookkeepingThatFails(t *testing.T) {
 			_, remembered := o.reconciler.memory.seen.Get(keyOf(s))
 			g.Expect(remembered).To(gomega.BeTrue())
 		})
-		snapshot, err := l.direct().Load(t.Context(), string(s.UID))
+		snapshot, err := l.direct().Load(t.Context(), l.partitionID(s))
 		l.Expect(err).NotTo(gomega.HaveOccurred())
 		l.eventually(func(g gomega.Gomega) { // the look is remembered before its status is written
 			s = l.read(s)
@@ -275,7 +275,7 @@ func TestUsedApprovalSurvivesACrash(t *testing.T) {
 	s = l.edit(s, approve(digest))
 	// An operator that died right after it had started the run.
 	store := l.direct()
-	plans, partition := store.Plans(), string(s.UID)
+	plans, partition := store.Plans(), l.partitionID(s)
 	record, err := plans.Current(t.Context(), partition)
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	fence := l.take(store, s, "the dead")

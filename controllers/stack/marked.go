@@ -31,8 +31,10 @@ func (r *Reconciler) stillSteady(ctx context.Context, sc *scope) (outcome, bool)
 	if len(sc.warnings) > 0 || artifactOf(sc.fingerprint.Head) != *sc.stack.Status.Artifact {
 		return outcome{}, false
 	}
+	owner := r.ownerOf(sc)
+	owner.Partition = shownPartition(sc.stack)
 	serial, unchanged, err := r.Engine.Unchanged(ctx, engine.UnchangedRequest{
-		Compilation: c, Partition: sc.partition(), Store: r.Store, Owner: r.ownerOf(sc),
+		Compilation: c, Partition: owner.Partition, Store: r.Store, Owner: owner,
 	})
 	if err != nil || !unchanged || serial != sc.stack.Status.State.Serial {
 		return outcome{}, false
@@ -46,7 +48,7 @@ func (r *Reconciler) stillSteady(ctx context.Context, sc *scope) (outcome, bool)
 func (sc *scope) saidSteady() bool {
 	status := &sc.stack.Status
 	return meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionReady) && readyReason(status) == v1alpha1.ReasonApplied &&
-		status.ObservedGeneration == sc.stack.Generation && status.Artifact != nil && status.State != nil &&
+		status.ObservedGeneration == sc.stack.Generation && status.Artifact != nil && shownPartition(sc.stack) != "" &&
 		status.Lock == nil && status.Failure == nil && awaited(status) == "" &&
 		status.LastHandledApproval == sc.approval && status.EarlyApproval == nil
 }

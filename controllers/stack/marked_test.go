@@ -44,7 +44,7 @@ func TestRestartPlansWhatIsNotCertain(t *testing.T) {
 			func(l *land, s *v1alpha1.Stack) {
 				store := l.direct()
 				fence := l.take(store, s, "another run")
-				l.Expect(store.Commit(l.Context(), string(s.UID), fence, state.Batch{RemoveOutputs: []string{"unknown"}})).To(gomega.Succeed())
+				l.Expect(store.Commit(l.Context(), l.partitionID(s), fence, state.Batch{RemoveOutputs: []string{"unknown"}})).To(gomega.Succeed())
 			},
 			func(g gomega.Gomega, _ *land, was, now *v1alpha1.Stack) {
 				g.Expect(now.Status.State.Serial).To(gomega.BeNumerically(">", was.Status.State.Serial))
@@ -107,7 +107,7 @@ func TestSaidSteady(t *testing.T) {
 		t.Run(c.reason, func(t *testing.T) {
 			sc := &scope{stack: stackAt(2)}
 			sc.stack.Status = v1alpha1.StackStatus{
-				ObservedGeneration: 2, Artifact: &v1alpha1.StackArtifact{}, State: &v1alpha1.StackState{},
+				ObservedGeneration: 2, Artifact: &v1alpha1.StackArtifact{}, State: &v1alpha1.StackState{Key: "p"},
 				Plan: &v1alpha1.StackPlan{Digest: digestB, Decision: v1alpha1.PlanApplied},
 			}
 			setReady(sc, metav1.ConditionTrue, v1alpha1.ReasonApplied)

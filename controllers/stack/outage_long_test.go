@@ -140,7 +140,7 @@ func TestAPIServerAwayForLongForReal(t *testing.T) {
 	if most != 1 || deletes != 0 {
 		t.Errorf("at most %d creates of one file, %d deletes", most, deletes)
 	}
-	snapshot, err := l.direct().Load(t.Context(), string(s.UID))
+	snapshot, err := l.direct().Load(t.Context(), l.partitionID(s))
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	inFlight := 0
 	for _, row := range snapshot.Rows {

@@ -286,11 +286,11 @@ func TestOperatorResumesAfterAnOutage(t *testing.T) {
 	close(proceed)
 	store := l.direct()
 	l.eventually(func(g gomega.Gomega) { // the run has ended, and says so where it can
-		holds, err := store.Holds(t.Context(), string(s.UID))
+		holds, err := store.Holds(t.Context(), l.partitionID(s))
 		g.Expect(err).NotTo(gomega.HaveOccurred())
 		g.Expect(holds).To(gomega.BeEmpty())
 	})
-	snapshot, err := store.Load(t.Context(), string(s.UID))
+	snapshot, err := store.Load(t.Context(), l.partitionID(s))
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	if row := snapshot.Rows["s:local.File:f2"]; len(snapshot.Rows) != 3 || row == nil || row.Status != state.StatusCreating || script.calls.Load() != 3 {
 		t.Errorf("%d rows, in flight %+v, %d calls", len(snapshot.Rows), row, script.calls.Load())

@@ -36,9 +36,12 @@ func (pl *planned) takePlan() *plan.Plan {
 	return p
 }
 
-// plan compiles and plans. Nothing is written and nothing is locked.
+// plan compiles and plans. Nothing is locked, and nothing written but the first binding of a partition.
 func (r *Reconciler) plan(ctx context.Context, sc *scope) (*planned, error) {
 	var err error
+	if err := r.bind(ctx, sc); err != nil {
+		return nil, err
+	}
 	pl := &planned{}
 	if pl.current, err = r.Store.Plans().Current(ctx, sc.partition()); err != nil {
 		return nil, err
@@ -53,16 +56,10 @@ func (r *Reconciler) plan(ctx context.Context, sc *scope) (*planned, error) {
 		return nil, err
 	}
 	sc.observe(snapshot)
-	// Who records nothing may be about to make what is recorded elsewhere.
-	if len(snapshot.Rows)+len(snapshot.Pending) == 0 {
-		if err := r.elsewhere(ctx, sc); err != nil {
-			return nil, err
-		}
-	}
 	if err := sc.room.set(ctx, sc, forPlan, recordSize(len(pl.compilation.Document.Nodes)+len(snapshot.Rows))); err != nil {
 		return nil, err
 	}
-	if sc.session, err = r.Secrets.Open(ctx, sc.stack); err != nil {
+	if sc.session, err = r.Secrets.Open(ctx, sc.stack, sc.partition()); err != nil {
 		return nil, err
 	}
 	pl.plan, err = r.planOf(ctx, sc, pl.compilation, snapshot)
@@ -187,7 +184,7 @@ func (sc *scope) observe(snapshot *state.Snapshot) {
 	sc.fingerprint.Serial = snapshot.Serial
 	sc.loaded = true
 	resources := int32(min(len(snapshot.Rows)+len(snapshot.Pending), 1<<30))
-	sc.found.state = &v1alpha1.StackState{Serial: snapshot.Serial, Resources: resources}
+	sc.found.state = &v1alpha1.StackState{Key: sc.partition(), Serial: snapshot.Serial, Resources: resources}
 	sc.found.outputs = &v1alpha1.StackOutputs{Count: int32(min(len(snapshot.Outputs), 1<<30))}
 }
 
@@ -213,9 +210,6 @@ func (r *Reconciler) record(ctx context.Context, sc *scope, pl *planned) (*state
 	if approved := remainsOf(pl.current, record, sc.approval); approved != "" {
 		record.CreatedBy = continuationOf + approved
 	}
-	if err := r.Store.EnsurePartition(ctx, sc.partition(), sc.stack.Namespace, sc.stack.Name); err != nil {
-		return nil, err
-	}
 	if pl.compilation != nil {
 		if err := r.claimNames(ctx, sc, stackNames(pl.compilation)); err != nil {
 			return nil, err
@@ -237,7 +231,7 @@ func (r *Reconciler) record(ctx context.Context, sc *scope, pl *planned) (*state
 // takeOver ends the run that a dead operator left behind: whoever gets the lock knows
 // that nobody works under the old epoch any more. A run that lives keeps it.
 func (r *Reconciler) takeOver(ctx context.Context, sc *scope) error {
-	handle, err := r.Leases.For(sc.key(), sc.stack.UID).Acquire(ctx)
+	handle, err := r.Leases.For(sc.key(), sc.partition()).Acquire(ctx)
 	if err != nil {
 		return err
 	}

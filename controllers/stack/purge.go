@@ -50,7 +50,7 @@ const listRequest = "list"
 // what was answered is not answered again while the echo of the request is missing.
 func (r *Reconciler) purge(ctx context.Context, sc *scope, req request.Request) error {
 	asked, token := req.Value, req.Token
-	subject := sc.partition() + "/" + token
+	subject := string(sc.stack.UID) + "/" + token
 	refuse := func(id, why string) {
 		r.emitPurge(sc.stack, id, notice.Warning(v1alpha1.EventPurgeRefused, "Purge", clip.Message(why+"; "+r.orphansText(ctx, sc.stack.Namespace))))
 	}
@@ -141,7 +141,7 @@ func (r *Reconciler) purgeFolder(ctx context.Context, namespace, id string) (str
 		return "", model.Errorf(model.AtlantideError, model.ClassTransient, "cannot look for the Stacks of the namespace: %w", err)
 	}
 	for i := range stacks.Items {
-		if string(stacks.Items[i].UID) == id {
+		if shownPartition(&stacks.Items[i]) == id {
 			return "", model.Errorf(model.StateError, model.ClassUser, "partition %s belongs to Stack '%s', which exists, and is not purged", id, stacks.Items[i].Name)
 		}
 	}
@@ -159,8 +159,14 @@ func (r *Reconciler) purgeFolder(ctx context.Context, namespace, id string) (str
 // Whatever is interrupted in between is begun again from what is left, since the record, by
 // which it is found, goes last.
 func (r *Reconciler) forgetPartition(ctx context.Context, p *state.Partition) (string, error) {
-	key, uid := ownerOf(p)
-	if err := r.Leases.Delete(ctx, key, uid); err != nil {
+	switch begun, err := r.Store.BeginPurge(ctx, p.ID, p.Serial); {
+	case err != nil:
+		return "", err
+	case !begun:
+		return "", model.Errorf(model.StateError, model.ClassTransient, "partition %s of Stack '%s' was adopted just now; it is looked at again", p.ID, p.Name)
+	}
+	key, _ := ownerOf(p)
+	if err := r.Leases.Delete(ctx, key, p.ID); err != nil {
 		return "", err
 	}
 	files, bytes, err := r.Folders.Remove(ctx, p.Namespace, p.ID)

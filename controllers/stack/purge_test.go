@@ -47,7 +47,7 @@ func TestPurgeByRequest(t *testing.T) {
 	l.remove(orphan)
 	l.gone(orphan)
 	l.eventually(func(g gomega.Gomega) {
-		g.Expect(l.events(orphan, v1alpha1.EventOrphaned)).To(gomega.ConsistOf(gomega.ContainSubstring("partition " + string(orphan.UID))))
+		g.Expect(l.events(orphan, v1alpha1.EventOrphaned)).To(gomega.ConsistOf(gomega.ContainSubstring("partition " + l.partitionID(orphan))))
 	})
 	asker := l.create(l.stackOf("asker", demoAs("asker"), suspend))
 
@@ -60,14 +60,14 @@ func TestPurgeByRequest(t *testing.T) {
 		t.Fatal(err)
 	}
 	unknown := uuid.NewString()
-	refused := []string{string(lives.UID), abroad, unknown, "all"}
+	refused := []string{l.partitionID(lives), abroad, unknown, "all"}
 	l.edit(asker, asksToPurge(refused...))
 	l.handledPurge(asker, refused...)
 	l.eventually(func(g gomega.Gomega) {
 		notes := strings.Join(l.events(asker, v1alpha1.EventPurgeRefused), "\n")
 		for _, says := range []string{
-			string(lives.UID) + " belongs to Stack 'lives', which exists", "no partition " + abroad, "no partition " + unknown, "'all' is not the id",
-			"orphaned in this namespace: " + string(orphan.UID) + " (Stack 'orphan', 2 resources",
+			l.partitionID(lives) + " belongs to Stack 'lives', which exists", "no partition " + abroad, "no partition " + unknown, "'all' is not the id",
+			"orphaned in this namespace: " + l.partitionID(orphan) + " (Stack 'orphan', 2 resources",
 		} {
 			g.Expect(notes).To(gomega.ContainSubstring(says))
 		}
@@ -76,17 +76,17 @@ func TestPurgeByRequest(t *testing.T) {
 		t.Error("a refused request took something")
 	}
 
-	l.edit(asker, asksToPurge(string(orphan.UID)))
-	l.handledPurge(asker, string(orphan.UID))
+	l.edit(asker, asksToPurge(l.partitionID(orphan)))
+	l.handledPurge(asker, l.partitionID(orphan))
 	l.eventually(func(g gomega.Gomega) {
 		g.Expect(l.events(asker, v1alpha1.EventPurged)).To(gomega.ConsistOf(gomega.HavePrefix(fmt.Sprintf(
-			"purged partition %s of Stack 'orphan': 2 resources forgotten, 2 files of ", orphan.UID))))
+			"purged partition %s of Stack 'orphan': 2 resources forgotten, 2 files of ", l.partitionID(orphan)))))
 	})
 	p := l.partition(orphan)
 	if len(l.files(orphan)) != 0 || p.Ended != state.EndedPurged || p.Resources != 0 {
 		t.Errorf("files %q, %+v", l.files(orphan), p)
 	}
-	if _, err := os.Stat(filepath.Join(l.dataRoot, l.namespace, string(orphan.UID))); !os.IsNotExist(err) {
+	if _, err := os.Stat(filepath.Join(l.dataRoot, l.namespace, l.partitionID(orphan))); !os.IsNotExist(err) {
 		t.Errorf("the folder: %v", err)
 	}
 	l.toldOnce(asker, v1alpha1.EventPurged)
@@ -125,12 +125,12 @@ func TestPurgeThatFailsIsTriedAgain(t *testing.T) {
 	l.remove(orphan)
 	l.gone(orphan)
 	broken.Store(true)
-	asker := l.applied(l.create(l.stackOf("asker", demoAs("asker"), asksToPurge(string(orphan.UID)))))
+	asker := l.applied(l.create(l.stackOf("asker", demoAs("asker"), asksToPurge(l.partitionID(orphan)))))
 	if asker.Status.LastHandledPurge != "" || l.partition(orphan).Resources != 2 {
 		t.Errorf("echo %q, %+v", asker.Status.LastHandledPurge, l.partition(orphan))
 	}
 	broken.Store(false)
-	l.handledPurge(asker, string(orphan.UID))
+	l.handledPurge(asker, l.partitionID(orphan))
 	if len(l.files(orphan)) != 0 || l.partition(orphan).Resources != 0 {
 		t.Error("something is left")
 	}
@@ -146,8 +146,9 @@ func TestPurgeByAge(t *testing.T) {
 	lives := l.applied(l.create(l.stackOf("lives", demoAs("lives"))))
 	l.remove(orphan)
 	l.gone(orphan)
-	stray := &v1alpha1.Stack{ObjectMeta: metav1.ObjectMeta{Namespace: l.namespace, UID: "7f0c1c2e-7c1f-4c7a-9d59-0f7f2a3a9a10"}}
-	folder := filepath.Join(l.dataRoot, stray.Namespace, string(stray.UID))
+	stray := &v1alpha1.Stack{ObjectMeta: metav1.ObjectMeta{Namespace: l.namespace}}
+	stray.Status.State = &v1alpha1.StackState{Key: uuid.NewString()}
+	folder := filepath.Join(l.dataRoot, stray.Namespace, l.partitionID(stray))
 	l.Expect(os.MkdirAll(folder, 0o755)).To(gomega.Succeed())
 	l.Expect(os.WriteFile(filepath.Join(folder, "a"), nil, 0o600)).To(gomega.Succeed())
 

@@ -113,19 +113,19 @@ type Engine interface {
 
 // Leases makes the locks of Stacks.
 type Leases interface {
-	For(stack types.NamespacedName, uid types.UID) lease.Locker
+	For(stack types.NamespacedName, partition string) lease.Locker
 	// Name of the Lease of a Stack.
-	Name(stack types.NamespacedName, uid types.UID) string
+	Name(stack types.NamespacedName, partition string) string
 	// Revoke frees the lock if it is held under this epoch; any other is a user error.
-	Revoke(ctx context.Context, stack types.NamespacedName, uid types.UID, epoch int64) error
+	Revoke(ctx context.Context, stack types.NamespacedName, partition string, epoch int64) error
 	// Delete removes the Lease; one that is not there is no error.
-	Delete(ctx context.Context, stack types.NamespacedName, uid types.UID) error
+	Delete(ctx context.Context, stack types.NamespacedName, partition string) error
 }
 
 // Secrets are the Secrets of Stacks and the operator's own keys.
 type Secrets interface {
 	// Open begins what one reconcile of a Stack sees of them.
-	Open(ctx context.Context, stack *v1alpha1.Stack) (*secrets.Session, error)
+	Open(ctx context.Context, stack *v1alpha1.Stack, partition string) (*secrets.Session, error)
 	// Check reads the operator's keys and reports whether they are usable.
 	Check(ctx context.Context) error
 }
@@ -166,8 +166,9 @@ type scope struct {
 	approval    string               // the approval annotation at the start, as a token
 	used        bool                 // the recorded plan was started under that approval
 	requests    request.Set
-	active      *run  // started by an earlier reconcile and still going on; nil = none
-	epoch       int64 // of the lock that this reconcile's own run took
+	active      *run            // started by an earlier reconcile and still going on; nil = none
+	epoch       int64           // of the lock that this reconcile's own run took
+	bound       state.Partition // as it was at the start; zero until bind or findPartition
 	found       findings
 	fingerprint fingerprint
 	compiled    *compiled        // nil before the configuration was compiled
@@ -183,8 +184,6 @@ type scope struct {
 	// reconcile is not remembered, so that the next one tries again.
 	unshown, unrecorded bool
 }
-
-func (sc *scope) partition() string { return string(sc.stack.UID) }
 
 func (sc *scope) key() types.NamespacedName { return client.ObjectKeyFromObject(sc.stack) }
 
@@ -362,7 +361,11 @@ func (r *Reconciler) suspended(ctx context.Context, sc *scope) outcome {
 	if sc.stack.Status.Lock == nil {
 		return o
 	}
-	if err := r.takeOver(ctx, sc); err != nil { // it lives, or nobody knows yet
+	found, err := r.findPartition(ctx, sc)
+	if found {
+		err = r.takeOver(ctx, sc)
+	}
+	if err != nil { // it lives, or nobody knows yet
 		o.again, o.concluded = retry.Poll, 0
 		return o
 	}
@@ -398,7 +401,7 @@ func (r *Reconciler) unchanged(ctx context.Context, sc *scope) (outcome, bool) {
 		return outcome{}, false
 	}
 	if seen.Change(now) == "" && seen.concluded.readsState() {
-		if now.Serial, err = r.Store.Serial(ctx, sc.partition()); err != nil {
+		if now.Serial, err = r.Store.Serial(ctx, shownPartition(sc.stack)); err != nil {
 			return refused(err, stagePlan), true
 		}
 	}

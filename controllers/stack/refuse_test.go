@@ -77,7 +77,8 @@ func TestBadConfigs(t *testing.T) {
 				t.Errorf("it is tried again after %s", after)
 			}
 			spent := o.spent().since(before)
-			if spent.Compiles != 1 || spent.ProviderCalls != 0 || spent.Writes != 0 {
+			const binding = 2 // statements that give a new Stack its partition
+			if spent.Compiles != 1 || spent.ProviderCalls != 0 || spent.Writes != binding {
 				t.Errorf("spent %+v", spent)
 			}
 		})

@@ -133,7 +133,7 @@ func TestTakeOverFromTheDead(t *testing.T) {
 	s := l.steady(o, l.create(l.stackOf("greeting", variantA())))
 	o.stop()
 	store := l.direct()
-	plans, partition := store.Plans(), string(s.UID)
+	plans, partition := store.Plans(), l.partitionID(s)
 	current, err := plans.Current(l.Context(), partition)
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	dying := &state.PlanRecord{Generation: current.Generation, Head: current.Head, Status: state.PlanPlanned, ChangesetDigest: digestA, Body: []byte("{}")}
@@ -145,7 +145,7 @@ func TestTakeOverFromTheDead(t *testing.T) {
 	l.Expect(moved).To(gomega.BeTrue())
 
 	// What the dead left is looked at, and told of, before anything is changed (LS-17).
-	receipt := filepath.Join(l.dataRoot, s.Namespace, string(s.UID), "out", "receipt.txt")
+	receipt := filepath.Join(l.dataRoot, s.Namespace, l.partitionID(s), "out", "receipt.txt")
 	l.Expect(os.WriteFile(receipt, []byte("half of i"), 0o600)).To(gomega.Succeed())
 
 	l.operate()

@@ -82,7 +82,13 @@ func (r *Reconciler) cancel(_ context.Context, sc *scope, epoch int64) error {
 
 // unlock takes the lock away from the run that holds an epoch, alive or not (LS-11).
 func (r *Reconciler) unlock(ctx context.Context, sc *scope, epoch int64) error {
-	if err := r.Leases.Revoke(ctx, sc.key(), sc.stack.UID, epoch); err != nil {
+	switch found, err := r.findPartition(ctx, sc); {
+	case err != nil:
+		return err
+	case !found:
+		return model.Errorf(model.LockError, model.ClassUser, "this Stack has no state yet, so there is no lock to release")
+	}
+	if err := r.Leases.Revoke(ctx, sc.key(), sc.partition(), epoch); err != nil {
 		return err
 	}
 	ctrl.LoggerFrom(ctx).Info("unlocked by request", "epoch", epoch)

@@ -48,7 +48,7 @@ func TestUnlockOfADeadHolder(t *testing.T) {
 	l := newLand(t)
 	o := l.operate(func(s *settings) { s.locks = func(l *Locks) { l.TTL = time.Hour } })
 	s := l.applied(l.create(l.stackOf("s", file(`"f.txt"`, `"one"`))))
-	dead, err := o.reconciler.Leases.For(keyOf(s), s.UID).Acquire(t.Context())
+	dead, err := o.reconciler.Leases.For(keyOf(s), l.partitionID(s)).Acquire(t.Context())
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	dead.Abandon()
 	epoch := strconv.FormatInt(dead.Fence().Epoch, 10)

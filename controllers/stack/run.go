@@ -89,7 +89,7 @@ func (r *Reconciler) begin(sc *scope, pl *planned, record *state.PlanRecord, v v
 	}
 	sc.found.plan = planStatus(record, decision)
 	n.lock = &runLock{
-		inner: r.Leases.For(sc.key(), sc.stack.UID),
+		inner: r.Leases.For(sc.key(), sc.partition()),
 		taken: func(ctx context.Context, handle lease.Handle) {
 			r.announce(ctx, n, handle.Fence())
 			if from := tookOver(handle); from != "" {
@@ -128,7 +128,7 @@ func (r *Reconciler) announce(ctx context.Context, n *run, fence model.Fence) {
 		o.message = clip.Message(o.message + "; " + sc.survey)
 	}
 	lock := &v1alpha1.StackLock{
-		Lease: r.Leases.Name(sc.key(), sc.stack.UID), Epoch: fence.Epoch, Holder: safetext.Name(fence.Holder),
+		Lease: r.Leases.Name(sc.key(), sc.partition()), Epoch: fence.Epoch, Holder: safetext.Name(fence.Holder),
 		Operation: n.operation, AcquiredAt: metav1.NewTime(r.Now()).Rfc3339Copy(),
 	}
 	found := sc.found

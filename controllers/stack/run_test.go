@@ -38,7 +38,7 @@ func TestEditOfDependsOnAloneIsWritten(t *testing.T) {
 			setConfig(config(c.dependsOn))(s)
 			require(c.approval)(s)
 		}))
-		snapshot, err := store.Load(t.Context(), string(s.UID))
+		snapshot, err := store.Load(t.Context(), l.partitionID(s))
 		l.Expect(err).NotTo(gomega.HaveOccurred())
 		l.Expect(snapshot.Rows["default:local.File:b"].DependsOn).To(gomega.ConsistOf(c.want), c.why)
 		l.Expect(o.spent().since(before).ProviderCalls).To(gomega.BeZero(), c.why)

@@ -72,6 +72,7 @@ type land struct {
 	dataRoot  string
 	store     *relay
 	dsn       string
+	database  string // the DSN past the relay
 	install   string
 }
 
@@ -87,7 +88,8 @@ func newLand(t testing.TB) *land {
 	l := &land{TB: t, Gomega: g, client: c, dataRoot: t.TempDir(), install: uuid.NewString()}
 	l.namespace, l.leases = l.newNamespace("team-"), l.newNamespace("leases-")
 	l.grant()
-	l.store, l.dsn = newRelay(t, devenv.Database(t))
+	l.database = devenv.Database(t)
+	l.store, l.dsn = newRelay(t, l.database)
 	return l
 }
 
@@ -406,7 +408,7 @@ func message(s *v1alpha1.Stack) string {
 // files are what a Stack made, by path below its root.
 func (l *land) files(s *v1alpha1.Stack) map[string]string {
 	l.Helper()
-	return filesBelow(l.TB, l.dataRoot, s.Namespace, string(s.UID))
+	return filesBelow(l.TB, l.dataRoot, s.Namespace, l.partitionID(s))
 }
 
 // filesBelow are the files of a folder with their text, by path below it.
@@ -468,10 +470,10 @@ func (l *land) direct() *postgres.Store {
 // take claims the lock of a Stack's partition in the state store, as a run does.
 func (l *land) take(store *postgres.Store, s *v1alpha1.Stack, holder string) model.Fence {
 	l.Helper()
-	epoch, err := store.Mint(l.Context(), string(s.UID))
+	epoch, err := store.Mint(l.Context(), l.partitionID(s))
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	fence := model.Fence{Epoch: epoch, Holder: holder}
-	l.Expect(store.Claim(l.Context(), string(s.UID), fence, "the lease of "+holder, 1)).To(gomega.Succeed())
+	l.Expect(store.Claim(l.Context(), l.partitionID(s), fence, "the lease of "+holder, 1)).To(gomega.Succeed())
 	return fence
 }
 

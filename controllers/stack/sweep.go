@@ -49,7 +49,7 @@ func (r *Reconciler) sweep(ctx context.Context) error {
 	err = r.sweepVanished(ctx, there)
 	if r.Retention > 0 {
 		before := r.Now().Add(-r.Retention)
-		err = errors.Join(err, r.sweepOrphans(ctx, before), r.sweepFolders(ctx, there, before))
+		err = errors.Join(err, r.sweepOrphans(ctx, before), r.sweepFolders(ctx, before))
 	}
 	return err
 }
@@ -78,7 +78,7 @@ func (r *Reconciler) sweepVanished(ctx context.Context, there map[string]bool) e
 			return errors.Join(failed, err)
 		}
 		for i := range page {
-			if !there[page[i].ID] {
+			if !there[page[i].OwnerUID] {
 				_, err := r.vanished(ctx, &page[i])
 				failed = errors.Join(failed, err)
 			}
@@ -110,10 +110,10 @@ func (r *Reconciler) sweepOrphans(ctx context.Context, before time.Time) error {
 }
 
 // sweepFolders deletes old folders that nothing is recorded for.
-func (r *Reconciler) sweepFolders(ctx context.Context, there map[string]bool, before time.Time) error {
+func (r *Reconciler) sweepFolders(ctx context.Context, before time.Time) error {
 	var failed error
 	err := r.Folders.Each(ctx, func(namespace, partition string, changed time.Time) error {
-		if ours := uuid.Validate(partition) == nil; !ours || there[partition] || !changed.Before(before) {
+		if ours := uuid.Validate(partition) == nil; !ours || !changed.Before(before) {
 			return nil
 		}
 		failed = errors.Join(failed, r.sweepFolder(ctx, namespace, partition))

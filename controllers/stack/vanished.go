@@ -3,7 +3,6 @@ package stack
 import (
 	"context"
 	"errors"
-	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -16,7 +15,7 @@ import (
 )
 
 func ownerOf(p *state.Partition) (types.NamespacedName, types.UID) {
-	return types.NamespacedName{Namespace: p.Namespace, Name: p.Name}, types.UID(p.ID)
+	return types.NamespacedName{Namespace: p.Namespace, Name: p.Name}, types.UID(p.OwnerUID)
 }
 
 // exists reports whether the Stack that a partition belongs to is there, as the API server
@@ -46,7 +45,7 @@ func (r *Reconciler) vanished(ctx context.Context, p *state.Partition) (bool, er
 	}
 	key, uid := ownerOf(p)
 	r.stopRun(key, uid)
-	if err := r.Leases.Delete(ctx, key, uid); err != nil {
+	if err := r.Leases.Delete(ctx, key, p.ID); err != nil {
 		return false, err
 	}
 	// What is read after the lock was seen free is what a run has left.
@@ -54,9 +53,9 @@ func (r *Reconciler) vanished(ctx context.Context, p *state.Partition) (bool, er
 	if err != nil || now == nil {
 		return err == nil, err
 	}
-	if now.Ended != "" { // by somebody else, in between
+	if now.Ended != "" || now.OwnerUID != p.OwnerUID { // somebody ended it in between, and it may be adopted already
 		*p = *now
-		return true, nil
+		return p.Ended != "", nil
 	}
 	why := state.EndedVanished
 	if now.Resources == 0 {
@@ -69,7 +68,7 @@ func (r *Reconciler) vanished(ctx context.Context, p *state.Partition) (bool, er
 	if !ended {
 		return false, model.Errorf(model.LockError, model.ClassTransient, "partition %s of Stack '%s', which is gone, was written just now; it is tried again", p.ID, p.Name)
 	}
-	p.Ended, p.Serial, p.Resources = why, now.Serial, now.Resources
+	p.Ended, p.Serial, p.Resources = why, now.Serial+1, now.Resources
 	if why == state.EndedVanished {
 		r.Metrics.Orphaned.Add(float64(now.Resources))
 	}
@@ -114,40 +113,4 @@ func (r *Reconciler) claimNames(ctx context.Context, sc *scope, names []string) 
 			return err
 		}
 	}
-}
-
-// errElsewhere: what this Stack would make may exist, recorded for one that vanished.
-var errElsewhere = errors.New("state of this namespace and name is recorded elsewhere")
-
-// elsewhere refuses to plan for a Stack that records nothing while an earlier one of its
-// name vanished and its resources are recorded still: planning would make them again. What
-// was let go by policy is none of its business.
-func (r *Reconciler) elsewhere(ctx context.Context, sc *scope) error {
-	named, err := r.Store.PartitionsNamed(ctx, sc.stack.Namespace, sc.stack.Name)
-	if err != nil {
-		return err
-	}
-	var ids []string
-	resources := 0
-	for i := range named {
-		p := &named[i]
-		if p.ID == sc.partition() {
-			continue
-		}
-		if _, err := r.vanished(ctx, p); err != nil {
-			return err
-		}
-		if p.Ended == state.EndedVanished && p.Resources > 0 {
-			ids, resources = append(ids, p.ID), resources+p.Resources
-		}
-	}
-	if len(ids) == 0 {
-		return nil
-	}
-	e := model.Errorf(model.StateError, model.ClassUser,
-		"a Stack of this name is gone without its finalizer and left a record of %s, partition %s; nothing is planned, so that nothing is made twice; "+
-			"to forget that record and delete its local files, annotate this Stack with %s=%s; what other providers made stays where it is",
-		counted(resources, "resource"), listed(ids), v1alpha1.AnnotationPurge, strings.Join(ids[:min(len(ids), 8)], ","))
-	e.Cause = errElsewhere
-	return e
 }

@@ -1,22 +1,18 @@
 package stack
 
 import (
-	"context"
-	"errors"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/onsi/gomega"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
+	"github.com/atlantide-org/atlantide-operator/engine/state/statetest"
 )
 
 func sweeping(s *settings) { s.sweeps = true }
@@ -33,7 +29,7 @@ func (l *land) vanish(s *v1alpha1.Stack) {
 // partition is how a Stack's partition stands.
 func (l *land) partition(s *v1alpha1.Stack) *state.Partition {
 	l.Helper()
-	p, err := l.direct().Partition(l.Context(), string(s.UID))
+	p, err := l.direct().Partition(l.Context(), l.partitionID(s))
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	return p
 }
@@ -142,7 +138,7 @@ func TestStateElsewhere(t *testing.T) {
 	again := l.create(l.stackOf("own", variantA()))
 	o = l.operate()
 	again = l.settled(again, metav1.ConditionFalse, v1alpha1.ReasonStateElsewhere)
-	for _, says := range []string{string(own.UID), "a record of 2 resources, partition", "atlantide.io/purge=" + string(own.UID)} {
+	for _, says := range []string{l.partitionID(own), "a record of 2 resources, partition", "atlantide.io/purge=" + l.partitionID(own)} {
 		if !strings.Contains(message(again), says) {
 			t.Errorf("%q does not say %q", message(again), says)
 		}
@@ -150,26 +146,12 @@ func TestStateElsewhere(t *testing.T) {
 	if o.spent().ProviderCalls != 0 || again.Status.Plan != nil || len(l.files(own)) != 2 {
 		t.Errorf("calls %d, plan %+v", o.spent().ProviderCalls, again.Status.Plan)
 	}
-	l.edit(again, annotate(v1alpha1.AnnotationPurge, string(own.UID)))
+	l.edit(again, annotate(v1alpha1.AnnotationPurge, l.partitionID(own)))
 	again = l.applied(again)
-	if len(l.files(own)) != 0 || len(l.files(again)) != 2 || again.Status.LastHandledPurge != string(own.UID) {
+	if len(l.files(own)) != 0 || len(l.files(again)) != 2 || again.Status.LastHandledPurge != l.partitionID(own) {
 		t.Errorf("old files %q, new %q, echo %q", l.files(own), l.files(again), again.Status.LastHandledPurge)
 	}
 	l.toldOnce(again, v1alpha1.EventPurged)
-}
-
-// What was let go by policy keeps nobody from its name.
-func TestRecreatedAfterOrphan(t *testing.T) {
-	t.Parallel()
-	l := newLand(t)
-	l.operate()
-	own := l.applied(l.create(l.stackOf("own", variantA())))
-	l.remove(own)
-	l.gone(own)
-	l.applied(l.create(l.stackOf("own", variantA())))
-	if p := l.partition(own); p.Ended != state.EndedOrphaned {
-		t.Errorf("%+v", p)
-	}
 }
 
 // A live Stack is never taken for one that vanished, whatever a stale cache says.
@@ -183,10 +165,10 @@ func TestLiveStackIsNotEnded(t *testing.T) {
 		t.Errorf("ended %v, %v", ended, err)
 	}
 	l.Expect(o.reconciler.sweepVanished(t.Context(), map[string]bool{})).To(gomega.Succeed())
-	if _, err := o.reconciler.purgeAsked(t.Context(), l.namespace, string(s.UID)); err == nil {
+	if _, err := o.reconciler.purgeAsked(t.Context(), l.namespace, l.partitionID(s)); err == nil {
 		t.Error("it was purged")
 	}
-	if _, err := o.reconciler.purgeFolder(t.Context(), l.namespace, string(s.UID)); err == nil {
+	if _, err := o.reconciler.purgeFolder(t.Context(), l.namespace, l.partitionID(s)); err == nil {
 		t.Error("its folder was purged")
 	}
 	if now := l.partition(s); now.Ended != "" || len(l.files(s)) != 2 {
@@ -196,7 +178,7 @@ func TestLiveStackIsNotEnded(t *testing.T) {
 	o.stop()
 	l.vanish(s)
 	next := l.operate()
-	handle, err := next.reconciler.Leases.For(keyOf(s), types.UID(p.ID)).Acquire(t.Context())
+	handle, err := next.reconciler.Leases.For(keyOf(s), p.ID).Acquire(t.Context())
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	if ended, err := next.reconciler.vanished(t.Context(), p); ended || !model.IsKind(err, model.LockError) {
 		t.Errorf("ended %v under somebody's lock, %v", ended, err)
@@ -207,53 +189,29 @@ func TestLiveStackIsNotEnded(t *testing.T) {
 	}
 }
 
-// endedStore is one whose partitions are ended by somebody else as soon as they were listed.
-type endedStore struct {
-	state.OperatorStore
-	listed, now state.Partition
-}
-
-func (s *endedStore) PartitionsNamed(context.Context, string, string) ([]state.Partition, error) {
-	return []state.Partition{s.listed}, nil
-}
-
-func (s *endedStore) Partition(context.Context, string) (*state.Partition, error) {
-	now := s.now
-	return &now, nil
-}
-
-// freeLeases are held by nobody.
-type freeLeases struct{ Leases }
-
-func (freeLeases) Delete(context.Context, types.NamespacedName, types.UID) error { return nil }
-
-// A record that somebody else ended between two looks counts as what it is now.
-func TestStateElsewhereThatSomebodyElseEnded(t *testing.T) {
+// A partition that somebody else ended, or adopted, between two looks counts as what it is now.
+func TestVanishedLooksAgain(t *testing.T) {
+	t.Parallel()
+	l := newLand(t)
+	r := l.operate().reconciler
 	for _, c := range []struct {
-		ended     state.Ending
-		resources int
-		refused   bool
+		reason, name string
+		ended, want  state.Ending
 	}{
-		{state.EndedVanished, 2, true},
-		{state.EndedVanished, 0, false},
-		{state.EndedOrphaned, 2, false},
-		{state.EndedDestroyed, 0, false},
-		{state.EndedPurged, 0, false},
+		{"it was found vanished", "a", state.EndedVanished, state.EndedVanished},
+		{"it was let go", "b", state.EndedOrphaned, state.EndedOrphaned},
+		{"it was let go and adopted", "c", state.EndedOrphaned, ""},
 	} {
-		listed := state.Partition{ID: "old", Namespace: "team-a", Name: "web", Serial: 1, Resources: 1}
-		now := listed
-		now.Ended, now.Serial, now.Resources = c.ended, 2, c.resources
-		r := New(Reconciler{
-			Live: fake.NewClientBuilder().WithScheme(lateScheme(t)).Build(), Store: &endedStore{listed: listed, now: now}, Leases: freeLeases{}, Now: time.Now,
-		})
-		s := stackAt(1)
-		s.Namespace, s.Name, s.UID = "team-a", "web", "new"
-		err := r.elsewhere(t.Context(), &scope{stack: s})
-		if refused := errors.Is(err, errElsewhere); refused != c.refused || !refused && err != nil {
-			t.Errorf("%s with %d resources: %v", c.ended, c.resources, err)
+		id, serial := statetest.FilledPartition(t, r.Store, l.namespace, c.name, 1)
+		listed, err := r.Store.Partition(t.Context(), id)
+		l.Expect(err).NotTo(gomega.HaveOccurred())
+		statetest.EndPartition(t, r.Store, id, serial, c.ended)
+		if c.want == "" {
+			_, _, err := r.Store.Bind(t.Context(), state.Owner{Namespace: l.namespace, Name: c.name, UID: "new"}, "")
+			l.Expect(err).NotTo(gomega.HaveOccurred())
 		}
-		if err != nil && !strings.Contains(err.Error(), "a record of 2 resources, partition old") {
-			t.Errorf("what is recorded now is not told: %v", err)
+		if ended, err := r.vanished(t.Context(), listed); err != nil || ended != (c.want != "") || listed.Ended != c.want {
+			t.Errorf("%s: ended %t, %+v, %v", c.reason, ended, listed, err)
 		}
 	}
 }

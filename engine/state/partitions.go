@@ -21,7 +21,8 @@ type Partitions interface {
 	// caller looks again. Ended, it is marked deleted under a new epoch, which fences
 	// whoever still writes; its stack names, outputs and plans go. Rows and pending
 	// destroys of orphaned resources stay as the record of what was left behind, and why it
-	// ended is kept. A partition that does not exist, or was deleted before, is ended at any serial.
+	// ended is kept. Its serial moves by one.
+	// A partition that does not exist, or was deleted before, is ended at any serial.
 	DeletePartition(ctx context.Context, partition string, serial int64, why Ending) (ended bool, err error)
 	// BeginPurge keeps an ended partition from being adopted, so that its files can be deleted. It
 	// reports false, and does nothing, if the partition lives or is not at this serial any more.

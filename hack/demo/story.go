@@ -262,8 +262,8 @@ func (d *demo) showPlan(ctx context.Context, stack string) error {
 
 // dirOf is the folder of a Stack's files.
 func (d *demo) dirOf(ctx context.Context, stack string) (string, error) {
-	uid, err := d.field(ctx, stack, ".metadata.uid")
-	return filepath.Join(d.dataRoot, namespace, uid), err
+	partition, err := d.field(ctx, stack, ".status.state.key")
+	return filepath.Join(d.dataRoot, namespace, partition), err
 }
 
 func (d *demo) has(file string) bool {

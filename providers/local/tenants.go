@@ -55,7 +55,7 @@ func (q Quota) orDefault() Quota {
 }
 
 // NewTenants serves the operator: every owner has the folder
-// {data root}/{namespace}/{uid} and a quota (providers.md 6.3). Without a data root
+// {data root}/{namespace}/{partition} and a quota (providers.md 6.3). Without a data root
 // every File is refused.
 func NewTenants(dataRoot string, quota Quota, options ...TenantsOption) *Provider {
 	t := tenants{dataRoot: dataRoot, quota: quota.orDefault(), accounts: &accounts{now: time.Now}, space: volumeSpace}
@@ -165,13 +165,13 @@ func (t tenants) locate(r *model.Request, p string) (*place, error) {
 
 var errOff = refuse("local files are switched off in this installation: the operator runs without a local data root; ask the platform team for one (--local-data-root)")
 
-// ownerFolder is "{namespace}/{uid}"; it accepts nothing that could be a
+// ownerFolder is "{namespace}/{partition}"; it accepts nothing that could be a
 // path of another meaning.
-func ownerFolder(namespace, uid string) (string, error) {
-	if !plainName(namespace) || !plainName(uid) {
-		return "", model.Errorf(model.ProviderError, model.ClassUnknown, "the owner '%s' is not a namespace and a uid", shown(namespace+"/"+uid))
+func ownerFolder(namespace, partition string) (string, error) {
+	if !plainName(namespace) || !plainName(partition) {
+		return "", model.Errorf(model.ProviderError, model.ClassUnknown, "the owner '%s' is not a namespace and a partition", shown(namespace+"/"+partition))
 	}
-	return filepath.Join(namespace, uid), nil
+	return filepath.Join(namespace, partition), nil
 }
 
 // plainName accepts letters, digits and inner hyphens, at most 63 of them.

@@ -635,6 +635,11 @@ spec:
               state:
                 description: State is about the recorded resources.
                 properties:
+                  key:
+                    description: |-
+                      Key is the id of the partition that records the resources. It also names the folder of the
+                      Stack's local files. It is absent only in a status that an earlier release wrote.
+                    type: string
                   resources:
                     description: |-
                       Resources counts the recorded resources, replaced ones that are not destroyed

@@ -161,8 +161,8 @@ func (l *locker) clear(ctx context.Context, fence model.Fence, written *v1.Lease
 // Delete removes the Lease of a Stack whose finalizer is done: its last act (LS-3). A
 // lease that is held, and not long enough unchanged to be taken over, is a LockError;
 // one that is not there is no error.
-func (l *Leases) Delete(ctx context.Context, stack types.NamespacedName, uid types.UID) error {
-	k := l.locker(stack, uid)
+func (l *Leases) Delete(ctx context.Context, stack types.NamespacedName, partition string) error {
+	k := l.locker(stack, partition)
 	seen, err := k.get(ctx)
 	if err != nil {
 		return k.unreachable("read", err)

@@ -47,12 +47,12 @@ func TestNewChecksTheTimes(t *testing.T) {
 func TestName(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		stack := types.NamespacedName{Namespace: rapid.String().Draw(t, "namespace"), Name: rapid.String().Draw(t, "name")}
-		uid := types.UID(rapid.String().Draw(t, "uid"))
-		name := Name(stack, uid)
+		partition := rapid.String().Draw(t, "partition")
+		name := Name(stack, partition)
 		if problems := validation.IsDNS1123Label(name); len(problems) > 0 || len(name) > 63 {
 			t.Fatalf("%q: %v", name, problems)
 		}
-		if again := Name(stack, uid+"x"); again == name {
+		if again := Name(stack, partition+"x"); again == name {
 			t.Fatalf("two Stacks share %q", name)
 		}
 	})
@@ -67,7 +67,7 @@ func TestAcquire(t *testing.T) {
 	h := w.acquire(w.operator("pod_1"))
 
 	l := w.live()
-	w.Expect(l.Name).To(Equal(Name(w.stack, w.uid)))
+	w.Expect(l.Name).To(Equal(Name(w.stack, w.partition)))
 	w.Expect(l.OwnerReferences).To(BeEmpty())
 	w.Expect(l.Labels).To(HaveKeyWithValue(stackNamespaceLabel, "team-a"))
 	w.Expect(l.Labels).To(HaveKey(stackHashLabel))
@@ -95,7 +95,7 @@ func TestAcquireHeld(t *testing.T) {
 	w.Expect(w.refused(first)).To(ContainSubstring("pod_1_run1"), "another worker of the same process")
 	w.Expect(w.live()).To(Equal(before))
 	w.Expect(w.write(h.Fence())).To(Succeed())
-	epoch, err := w.store.Mint(t.Context(), string(w.uid))
+	epoch, err := w.store.Mint(t.Context(), w.partition)
 	w.Expect(err).NotTo(HaveOccurred())
 	w.Expect(epoch).To(Equal(int64(2)), "who is refused mints nothing")
 }
@@ -204,9 +204,9 @@ func TestDeletedLease(t *testing.T) {
 // an error that leaves the lock free.
 func TestAcquireAccidents(t *testing.T) {
 	overtaken := func(w *world) error { // a newer claim lands first
-		epoch, err := w.store.Mint(w.Context(), string(w.uid))
+		epoch, err := w.store.Mint(w.Context(), w.partition)
 		if err == nil {
-			err = w.store.Claim(w.Context(), string(w.uid), model.Fence{Epoch: epoch, Holder: "newer"}, "other-lease", 1)
+			err = w.store.Claim(w.Context(), w.partition, model.Fence{Epoch: epoch, Holder: "newer"}, "other-lease", 1)
 		}
 		return err
 	}
@@ -220,7 +220,7 @@ func TestAcquireAccidents(t *testing.T) {
 	}{
 		{reason: "somebody creates the Lease first, and releases it", wantEpoch: 3, api: func(w *world, f *faults) {
 			f.set(once("create", func() error {
-				h, err := w.operator("rival").For(w.stack, w.uid).Acquire(w.Context())
+				h, err := w.operator("rival").For(w.stack, w.partition).Acquire(w.Context())
 				if err == nil {
 					err = h.Release(w.Context())
 				}
@@ -291,13 +291,13 @@ func TestAcquireAccidents(t *testing.T) {
 				c.epochs(w, &e)
 			}
 			operator := w.operator("pod", func(o *Options) { o.Client, o.Epochs = f, e })
-			h, err := operator.For(w.stack, w.uid).Acquire(t.Context())
+			h, err := operator.For(w.stack, w.partition).Acquire(t.Context())
 			if c.wantErr != "" {
 				w.Expect(model.KindOf(err)).To(Equal(c.wantErr), "%v", err)
 				if l := w.live(); l != nil {
 					w.Expect(*l.Spec.HolderIdentity).NotTo(HavePrefix("pod_"), "the lease is free for others")
 				}
-				if p := operator.partitions[string(w.uid)]; p != nil {
+				if p := operator.partitions[w.partition]; p != nil {
 					w.Expect(p.holder).To(BeEmpty(), "and for other workers of the process")
 				}
 				return
@@ -327,13 +327,13 @@ func TestAcquireForbidden(t *testing.T) {
 				}
 				return nil
 			}, nil)
-			before, err := w.store.Mint(t.Context(), string(w.uid))
+			before, err := w.store.Mint(t.Context(), w.partition)
 			w.Expect(err).NotTo(HaveOccurred())
-			_, err = w.operator("pod", func(o *Options) { o.Client = f }).For(w.stack, w.uid).Acquire(t.Context())
+			_, err = w.operator("pod", func(o *Options) { o.Client = f }).For(w.stack, w.partition).Acquire(t.Context())
 			w.Expect(model.KindOf(err)).To(Equal(model.AtlantideError), "%v", err)
 			w.Expect(model.ClassOf(err)).To(Equal(model.ClassTransient))
-			w.Expect(err.Error()).To(And(ContainSubstring(Name(w.stack, w.uid)), ContainSubstring("could not be "+verb), ContainSubstring("Forbidden")))
-			after, err := w.store.Mint(t.Context(), string(w.uid))
+			w.Expect(err.Error()).To(And(ContainSubstring(Name(w.stack, w.partition)), ContainSubstring("could not be "+verb), ContainSubstring("Forbidden")))
+			after, err := w.store.Mint(t.Context(), w.partition)
 			w.Expect(err).NotTo(HaveOccurred())
 			w.Expect(after-before).To(Equal(int64(2)), "it minted once")
 		})
@@ -353,7 +353,7 @@ func TestAcquireConcurrently(t *testing.T) {
 		handles := make([]lease.Handle, workers)
 		for i := range workers {
 			all.Go(func() {
-				h, err := operators[i%len(operators)].For(w.stack, w.uid).Acquire(t.Context())
+				h, err := operators[i%len(operators)].For(w.stack, w.partition).Acquire(t.Context())
 				if err == nil {
 					handles[i] = h
 				} else if !model.IsKind(err, model.LockError) {
@@ -380,7 +380,7 @@ func TestAcquireConcurrently(t *testing.T) {
 func TestDelete(t *testing.T) {
 	w := newWorld(t)
 	operator := w.operator("pod")
-	remove := func() error { return operator.Delete(t.Context(), w.stack, w.uid) }
+	remove := func() error { return operator.Delete(t.Context(), w.stack, w.partition) }
 	w.Expect(remove()).To(Succeed(), "there is none yet")
 
 	h := w.acquire(operator)

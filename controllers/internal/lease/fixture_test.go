@@ -43,19 +43,19 @@ type world struct {
 	client    coordination.LeasesGetter
 	namespace string
 	stack     types.NamespacedName
-	uid       types.UID
+	partition string
 	clock     *clocktesting.FakeClock
 }
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	w := &world{TB: t, Gomega: NewWithT(t), stack: types.NamespacedName{Namespace: "team-a", Name: "web"},
-		uid: types.UID(uuid.NewString()), clock: clocktesting.NewFakeClock(start)}
+		partition: uuid.NewString(), clock: clocktesting.NewFakeClock(start)}
 	var err error
 	w.store, err = postgres.Open(t.Context(), devenv.Database(t), postgres.Options{Installation: "test"})
 	w.Expect(err).NotTo(HaveOccurred())
 	t.Cleanup(func() { _ = w.store.Close() })
-	w.Expect(w.store.EnsurePartition(t.Context(), string(w.uid), w.stack.Namespace, w.stack.Name)).To(Succeed())
+	w.Expect(w.store.EnsurePartition(t.Context(), w.partition, w.stack.Namespace, w.stack.Name)).To(Succeed())
 
 	config := devenv.Cluster(t).RESTConfig
 	w.client, err = NewClient(config)
@@ -85,7 +85,7 @@ func (w *world) operator(identity string, change ...func(*Options)) *Leases {
 
 func (w *world) acquire(l *Leases) lease.Handle {
 	w.Helper()
-	h, err := l.For(w.stack, w.uid).Acquire(w.Context())
+	h, err := l.For(w.stack, w.partition).Acquire(w.Context())
 	w.Expect(err).NotTo(HaveOccurred())
 	w.Cleanup(h.Abandon)
 	return h
@@ -94,7 +94,7 @@ func (w *world) acquire(l *Leases) lease.Handle {
 // refused is the text of the LockError that an acquisition gives.
 func (w *world) refused(l *Leases) string {
 	w.Helper()
-	_, err := l.For(w.stack, w.uid).Acquire(w.Context())
+	_, err := l.For(w.stack, w.partition).Acquire(w.Context())
 	w.Expect(model.KindOf(err)).To(Equal(model.LockError), "%v", err)
 	w.Expect(model.ClassOf(err)).To(Equal(model.ClassTransient))
 	return err.Error()
@@ -132,7 +132,7 @@ func (w *world) remove() {
 
 // write is a state write of the run.
 func (w *world) write(f model.Fence) error {
-	return w.store.Commit(w.Context(), string(w.uid), f, state.Batch{PutRows: []*state.Row{{ID: "s:local.Null:a"}}})
+	return w.store.Commit(w.Context(), w.partition, f, state.Batch{PutRows: []*state.Row{{ID: "s:local.Null:a"}}})
 }
 
 // renewed steps to the next renewal and waits until it landed.

@@ -110,16 +110,18 @@ func NewClient(config *rest.Config) (coordination.LeasesGetter, error) {
 	return client.CoordinationV1(), nil
 }
 
-// For is the lock of a Stack; its UID is also its partition.
-func (l *Leases) For(stack types.NamespacedName, uid types.UID) lease.Locker {
-	return l.locker(stack, uid)
+// For is the lock of a Stack's partition.
+func (l *Leases) For(stack types.NamespacedName, partition string) lease.Locker {
+	return l.locker(stack, partition)
 }
 
 // Name is the name of a Stack's Lease.
-func (l *Leases) Name(stack types.NamespacedName, uid types.UID) string { return Name(stack, uid) }
+func (l *Leases) Name(stack types.NamespacedName, partition string) string {
+	return Name(stack, partition)
+}
 
-func (l *Leases) locker(stack types.NamespacedName, uid types.UID) *locker {
-	return &locker{Leases: l, partition: string(uid), stack: stack, leaseName: Name(stack, uid)}
+func (l *Leases) locker(stack types.NamespacedName, partition string) *locker {
+	return &locker{Leases: l, partition: partition, stack: stack, leaseName: Name(stack, partition)}
 }
 
 // enter is the lock between the workers of this process (LS-19).

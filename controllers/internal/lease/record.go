@@ -23,7 +23,7 @@ const (
 
 // Name is the name of a Stack's Lease (LS-3): readable, unique and at most 47
 // characters, whatever the Stack is called.
-func Name(stack types.NamespacedName, uid types.UID) string {
+func Name(stack types.NamespacedName, partition string) string {
 	readable := []byte(strings.ToLower(stack.Name))
 	for i, c := range readable {
 		letter, digit := 'a' <= c && c <= 'z', '0' <= c && c <= '9'
@@ -31,7 +31,7 @@ func Name(stack types.NamespacedName, uid types.UID) string {
 			readable[i] = '-'
 		}
 	}
-	return "atl-" + string(readable[:min(len(readable), 30)]) + "-" + shortHash(stack.String()+"/"+string(uid))
+	return "atl-" + string(readable[:min(len(readable), 30)]) + "-" + shortHash(stack.String()+"/"+partition)
 }
 
 func shortHash(text string) string {

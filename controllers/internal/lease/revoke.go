@@ -13,8 +13,8 @@ import (
 // Revoke frees the lock of a Stack if it is held under exactly this epoch; otherwise it changes
 // nothing and returns a user error. A newer epoch is claimed before the Lease is freed, so the
 // old holder's next state write fails (LS-11).
-func (l *Leases) Revoke(ctx context.Context, stack types.NamespacedName, uid types.UID, epoch int64) error {
-	k := l.locker(stack, uid)
+func (l *Leases) Revoke(ctx context.Context, stack types.NamespacedName, partition string, epoch int64) error {
+	k := l.locker(stack, partition)
 	seen, err := k.get(ctx)
 	switch {
 	case err != nil:

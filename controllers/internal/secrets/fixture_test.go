@@ -118,7 +118,7 @@ func (w *town) stack(change ...func(*v1alpha1.Stack)) *v1alpha1.Stack {
 
 func (w *town) open(s *Sessions, stack *v1alpha1.Stack) *Session {
 	w.Helper()
-	session, err := s.Open(w.Context(), stack)
+	session, err := s.Open(w.Context(), stack, string(stack.UID))
 	w.Expect(err).NotTo(gomega.HaveOccurred())
 	return session
 }

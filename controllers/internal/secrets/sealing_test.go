@@ -75,7 +75,7 @@ func TestSealingKeyRefused(t *testing.T) {
 				w.put(w.operator, DefaultSealingKey, c.data)
 			}
 			next := w.sessions()
-			_, err := next.Open(t.Context(), w.stack())
+			_, err := next.Open(t.Context(), w.stack(), "partition")
 			for _, err := range []error{err, next.Check(t.Context())} {
 				if !errors.Is(err, ErrSealingKey) || !model.IsKind(err, model.SecretsError) || model.ClassOf(err) != model.ClassTransient ||
 					!strings.Contains(err.Error(), c.want) || !strings.Contains(err.Error(), w.operator+"/"+DefaultSealingKey) {

@@ -82,7 +82,7 @@ type Session struct {
 
 // Open begins a session. The keys are seen to here, so that what a run made never fails to be
 // recorded for want of them; Secrets of the Stack are read when they are asked for.
-func (s *Sessions) Open(ctx context.Context, stack *v1alpha1.Stack) (*Session, error) {
+func (s *Sessions) Open(ctx context.Context, stack *v1alpha1.Stack, partition string) (*Session, error) {
 	if p := providerOf(stack); p != v1alpha1.SecretsKubernetes {
 		return nil, userErrorf("spec.secrets.provider is '%s'; only %s is known here", p, v1alpha1.SecretsKubernetes)
 	}
@@ -96,7 +96,7 @@ func (s *Sessions) Open(ctx context.Context, stack *v1alpha1.Stack) (*Session, e
 		return nil, err
 	}
 	return &Session{
-		Session:  secrets.NewSession(secrets.Options{Registry: registry, Keys: ring, Partition: string(stack.UID)}),
+		Session:  secrets.NewSession(secrets.Options{Registry: registry, Keys: ring, Partition: partition}),
 		provider: provider,
 	}, nil
 }
