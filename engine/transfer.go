@@ -11,11 +11,15 @@ import (
 )
 
 // BackupState keeps the state as it is under its lock. A state that gains a row while the
-// lock is waited for is refused; an empty one is kept like any other (RF-23).
+// lock is waited for is refused; an empty one is kept like any other (RF-23). A place
+// without a Locker is kept as it is at one instant, whatever runs on it.
 func (e *Engine) BackupState(ctx context.Context, at Place, keep KeepSnapshot) error {
 	before, err := at.Load(ctx)
 	if err != nil {
 		return err
+	}
+	if at.Locker == nil {
+		return keep(ctx, before)
 	}
 	return e.underLock(ctx, at, func(_ *held, current *state.Snapshot) error {
 		if err := refuseGained(at, before, current); err != nil {

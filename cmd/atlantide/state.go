@@ -44,8 +44,13 @@ func (o *stateOpener) openState(ctx context.Context, flags *stateFlags, asJSON b
 	if err != nil {
 		return nil, err
 	}
+	err = at.choosePartition(ctx, flags.stack)
 	if !asJSON {
 		at.banner(o.out)
+	}
+	if err != nil {
+		at.close()
+		return nil, err
 	}
 	return &stateDesk{project: p, at: at}, nil
 }

@@ -33,10 +33,17 @@ func newStateCheck(a *app) *cobra.Command {
 }
 
 func checkState(ctx context.Context, a *app, probe bool) error {
-	d, err := a.states.openState(ctx, &stateFlags{}, false)
+	p, err := a.projects.project()
 	if err != nil {
 		return err
 	}
+	// Not openState, which reads the store: one that cannot be read is a finding here.
+	at, err := a.states.target(ctx, p, &stateFlags{}, a.out)
+	if err != nil {
+		return err
+	}
+	at.banner(a.out)
+	d := &stateDesk{project: p, at: at}
 	defer d.at.close()
 	var further []state.Check
 	if probe {

@@ -29,6 +29,7 @@ func newStateList(a *app) *cobra.Command {
 	}
 	cmd.Flags().SortFlags = false
 	place.register(cmd)
+	place.registerStack(cmd)
 	format.registerJSON(cmd)
 	return cmd
 }
@@ -115,6 +116,7 @@ func newStateShow(a *app) *cobra.Command {
 	}
 	cmd.Flags().SortFlags = false
 	c.place.register(cmd)
+	c.place.registerStack(cmd)
 	c.format.registerJSON(cmd)
 	cmd.Flags().BoolVarP(&c.reveal, "reveal", "r", false, "print sensitive values as plain text")
 	return cmd
@@ -138,6 +140,9 @@ type stateShowDocument struct {
 }
 
 func (c *stateShowCommand) showState(ctx context.Context, id string) error {
+	if c.reveal && c.place.stack != "" {
+		return model.Errorf(model.SecretsError, model.ClassUser, "the values of a Stack are sealed with the operator's key, which the command line does not have; leave --reveal out")
+	}
 	d, err := c.states.openState(ctx, &c.place, c.format.json)
 	if err != nil {
 		return err

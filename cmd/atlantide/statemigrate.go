@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -72,6 +73,9 @@ func (c *stateMigrateCommand) migrateState(ctx context.Context) error {
 	defer m.to.close()
 	m.from.banner(c.out)
 	fmt.Fprintln(c.out, c.out.in(faint, "   to: "+oneLine(m.to.Label)))
+	if err := cmp.Or(m.from.choosePartition(ctx, ""), m.to.choosePartition(ctx, "")); err != nil {
+		return err
+	}
 	source, err := m.from.Load(ctx)
 	if err != nil {
 		return err

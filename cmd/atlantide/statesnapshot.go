@@ -42,6 +42,7 @@ func newStateBackup(a *app) *cobra.Command {
 	}
 	cmd.Flags().SortFlags = false
 	c.place.registerLocking(cmd)
+	c.place.registerStack(cmd)
 	cmd.Flags().BoolVar(&c.force, "force", false, "replace a file that is there")
 	return cmd
 }

@@ -37,8 +37,9 @@ type target struct {
 
 // stateFlags are those of every command that opens the state.
 type stateFlags struct {
-	path string
-	wait time.Duration // for a lock that another run holds
+	path  string
+	stack string        // "" = the command line's own partition
+	wait  time.Duration // for a lock that another run holds
 }
 
 func (f *stateFlags) register(cmd *cobra.Command) {

@@ -13,6 +13,7 @@ type Backend interface {
 	Store
 	Locks
 	Identities
+	StackLister
 	io.Closer
 	// Label names the store without its credentials (RF-28).
 	Label() string
@@ -30,6 +31,7 @@ type OperatorStore interface { //nolint:interfacebloat // the whole contract
 	Epochs
 	Partitions
 	Owners
+	StackLister
 	SealingKeys
 	io.Closer
 	// Plans are the plan records of the store's partitions.
@@ -42,6 +44,14 @@ type OperatorStore interface { //nolint:interfacebloat // the whole contract
 	// Check reports whether the store can be used. ErrNewerSchema makes an operator not ready;
 	// any other error is a passing outage.
 	Check(ctx context.Context) error
+}
+
+// StackLister lets the command line find the state of operators.
+type StackLister interface {
+	// StackPartitions lists what operators of any installation keep in the store: live partitions,
+	// then orphans, each by namespace and name. selector is "namespace/name", an id, or "" for all.
+	// It writes nothing. OwnerUID and EndedAt are not set.
+	StackPartitions(ctx context.Context, selector string, limit int) ([]Partition, error)
 }
 
 // Epochs fence the writers of a partition whose lock is kept outside the store.

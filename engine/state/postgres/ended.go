@@ -95,6 +95,24 @@ func (s *Store) OrphansBefore(ctx context.Context, before time.Time, limit int) 
 		order by p.deleted_at, p.id limit $3`, before, limit)
 }
 
+// StackPartitions implements state.StackLister. It reads only columns that readableVersion has.
+func (s *Store) StackPartitions(ctx context.Context, selector string, limit int) (found []state.Partition, err error) {
+	err = s.readEither(ctx, "look for the Stacks of an operator", again(func(ctx context.Context) error {
+		rows, err := s.pool.Query(asQuery(ctx), `select id::text, installation, namespace, name, ended_by, serial, `+countResources+`
+			from partitions p where name <> '' and ended_by in ('', 'orphaned', 'vanished') and $1 in ('', namespace || '/' || name, id::text)
+			order by ended_by <> '', namespace, name, created_at limit $2`, selector, limit)
+		if err != nil {
+			return err
+		}
+		found, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (p state.Partition, err error) {
+			err = row.Scan(&p.ID, &p.Installation, &p.Namespace, &p.Name, &p.Ended, &p.Serial, &p.Resources)
+			return p, err
+		})
+		return err
+	}), func(context.Context) error { return nil })
+	return found, err
+}
+
 // Unowned implements state.PartitionReader.
 func (s *Store) Unowned(ctx context.Context, namespace string, ids []string) (unowned []string, err error) {
 	err = s.read(ctx, "look for orphans", func(ctx context.Context) error {

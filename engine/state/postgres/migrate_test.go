@@ -159,7 +159,7 @@ func TestNewerSchema(t *testing.T) {
 	}
 
 	reads := []string{"Load", "Serial", "Holds", "Checks", "Marked", "SealingKey", "HoldsKeyed", "Partition", "PartitionsNamed", "LivePartitions", "Orphans", "OrphansBefore",
-		"Unowned", "PartitionOf", "Plans.Current", "Plans", "Close", "Label"}
+		"Unowned", "PartitionOf", "StackPartitions", "Plans.Current", "Plans", "Close", "Label"}
 	for prefix, value := range map[string]any{"": running, "Plans.": running.Plans()} {
 		for m := range reflect.TypeOf(value).Methods() {
 			if name := prefix + m.Name; methods[name] == nil && !slices.Contains(reads, name) {
@@ -264,6 +264,9 @@ func TestReadingMigratesNothing(t *testing.T) {
 	exec(t, s, "insert into partitions (id, installation, namespace, name, serial) values ($1, $2, 'a', 'web', 3)", id, installation)
 	if got, err := s.Load(t.Context(), id); err != nil || got.Serial != 3 || got.InstallationID != "" {
 		t.Errorf("%+v, %v", got, err)
+	}
+	if found, err := s.StackPartitions(t.Context(), "a/web", 1); err != nil || len(found) != 1 {
+		t.Errorf("%+v, %v", found, err)
 	}
 	if _, err := s.Holds(t.Context(), id); err != nil {
 		t.Error(err)

@@ -86,6 +86,11 @@ func New(o Options) *Store {
 // Label implements state.Backend: the path of the file.
 func (s *Store) Label() string { return s.options.Path }
 
+// StackPartitions implements state.StackLister. No operator keeps its state in a file.
+func (s *Store) StackPartitions(context.Context, string, int) ([]state.Partition, error) {
+	return nil, nil
+}
+
 // Close ends the use of the file.
 func (s *Store) Close() error {
 	s.mu.Lock()

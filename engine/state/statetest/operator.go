@@ -46,6 +46,7 @@ func operatorTests() map[string]func(testing.TB, NewDatabase) {
 		"Readoption":                 testReadoption,
 		"AdoptionRacesAPurge":        testAdoptionRacesAPurge,
 		"Heartbeat":                  testHeartbeat,
+		"StackPartitions":            testStackPartitions,
 		"LoadLimit":                  testLoadLimit,
 		"EndingUnmarks":              testEndingUnmarks,
 		"SealingKey":                 testSealingKey,

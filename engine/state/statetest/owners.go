@@ -2,6 +2,7 @@ package statetest
 
 import (
 	"errors"
+	"slices"
 	"sync"
 	"testing"
 
@@ -159,6 +160,33 @@ func testHeartbeat(t testing.TB, fresh NewDatabase) {
 		found, ok := errors.AsType[*state.ElsewhereError](err)
 		if !ok || found.Foreign[0].Installation != "other" || found.Foreign[0].Silent == (beating == theirs) {
 			t.Errorf("%#v, %v", found, err)
+		}
+	}
+}
+
+func testStackPartitions(t testing.TB, fresh NewDatabase) {
+	open := fresh(t)
+	s := open(installation)
+	orphan, serial := FilledPartition(t, s, "a", "web", 1)
+	EndPartition(t, s, orphan, serial, state.EndedOrphaned)
+	destroyed, serial := FilledPartition(t, s, "a", "web", 0)
+	EndPartition(t, s, destroyed, serial, state.EndedDestroyed)
+	theirs, _ := FilledPartition(t, open("other"), "b", "web", 1)
+	FilledPartition(t, s, "", "", 1) // as that of the command line
+	for _, c := range []struct {
+		reason, selector string
+		limit            int
+		want             []string
+	}{
+		{"of all installations, orphans last", "", 9, []string{theirs, orphan}},
+		{"no more than asked for", "", 1, []string{theirs}},
+		{"by name", "a/web", 9, []string{orphan}},
+		{"by id", theirs, 9, []string{theirs}},
+		{"a name needs its namespace", "web", 9, nil},
+	} {
+		found, err := s.StackPartitions(t.Context(), c.selector, c.limit)
+		if err != nil || !slices.EqualFunc(found, c.want, func(p state.Partition, id string) bool { return p.ID == id && p.Resources == 1 }) {
+			t.Errorf("%s: %+v, %v", c.reason, found, err)
 		}
 	}
 }
