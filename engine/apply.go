@@ -24,7 +24,7 @@ import (
 // well, as far as it got.
 func (e *Engine) Apply(ctx context.Context, req ApplyRequest) (*Result, error) {
 	return e.run(ctx, req.Plan, session{
-		at: req.Place, owner: req.Owner, access: req.Access, expect: req.Expect, gate: req.Gate,
+		at: req.Place, owner: req.Owner, access: req.Access, expect: req.Expect, gate: req.Gate, events: req.Events,
 		source: req.Compilation.Source, secrets: secretsForRun(req.Secrets), reports: req.Report, parallelism: req.Parallelism, retain: req.Retain,
 		plan: func(ctx context.Context, snapshot *state.Snapshot) (*plan.Plan, error) {
 			return e.Plan(ctx, PlanRequest{
@@ -43,7 +43,7 @@ func (e *Engine) Destroy(ctx context.Context, req DestroyRequest) (*Result, erro
 	secrets := secretsForRun(req.Secrets)
 	secrets.Recorder = nil // a destroy records no new value, and must not create an install key
 	return e.run(ctx, req.Plan, session{
-		at: req.Place, owner: req.Owner, access: req.Access, expect: req.Expect, gate: req.Gate,
+		at: req.Place, owner: req.Owner, access: req.Access, expect: req.Expect, gate: req.Gate, events: req.Events,
 		secrets: secrets, reports: true, parallelism: req.Parallelism,
 		plan: func(ctx context.Context, snapshot *state.Snapshot) (*plan.Plan, error) {
 			return e.PlanDestroy(ctx, PlanDestroyRequest{Snapshot: snapshot, Targets: req.Targets, Envs: req.Envs, Secrets: req.Secrets})
@@ -59,6 +59,7 @@ type session struct {
 	access  apply.Access
 	expect  string
 	gate    apply.Gate
+	events  func(apply.Event)
 	source  fs.FS
 	secrets apply.Secrets
 	reports bool // also when there is nothing to do
@@ -87,7 +88,7 @@ func (e *Engine) run(ctx context.Context, shown *plan.Plan, s session) (*Result,
 		}
 		return result, nil
 	}
-	return result, e.holding(ctx, s.at.Locker, func(h *held) error {
+	return result, e.holding(ctx, s.at.Locker, s.events, func(h *held) error {
 		err := h.fenced(e.locked(ctx, s, h, result))
 		h.abandoned = result.Report != nil && len(result.Report.Abandoned) > 0
 		return err

@@ -108,6 +108,9 @@ type ApplyRequest struct {
 	Parallelism int
 	// Retain is asked for the memory that outputs take (apply.Run.Retain); may be nil.
 	Retain func(ctx context.Context, bytes int64) error
+	// Events is told the events of this run, one at a time, as Engine.Events is those of all runs.
+	// It may be nil and must not block.
+	Events func(apply.Event)
 
 	// Plan is the plan that the caller made from the same arguments and showed. It decides
 	// whether the lock is taken; what runs is always planned again under the lock. If it is
@@ -132,7 +135,8 @@ type DestroyRequest struct {
 	Envs    []string // names of environments
 	// Parallelism is how many nodes are at work at once; 0 = the engine's.
 	Parallelism int
-	Plan        *plan.Plan // as in ApplyRequest
+	Events      func(apply.Event) // as in ApplyRequest
+	Plan        *plan.Plan        // as in ApplyRequest
 	Expect      string
 	Gate        func(ctx context.Context, phase apply.Phase, p *plan.Plan) error
 }

@@ -1,25 +1,30 @@
 package engine
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
 )
 
-// narrator tells the engine's sink of one run, one event at a time: a lock is renewed
+// narrator tells the engine's and the request's sink of one run, one event at a time: a lock is renewed
 // beside the work (EX-39). A sink that fails breaks nothing.
 type narrator struct {
 	engine *Engine
+	sinks  []func(apply.Event)
 	mu     sync.Mutex
 	lost   bool // the loss of the lock was told
 }
 
-func (e *Engine) narrator() *narrator { return &narrator{engine: e} }
+func (e *Engine) narrator(ofRequest func(apply.Event)) *narrator {
+	sinks := []func(apply.Event){e.Events, ofRequest}
+	return &narrator{engine: e, sinks: slices.DeleteFunc(sinks, func(sink func(apply.Event)) bool { return sink == nil })}
+}
 
 // events is the sink of a run, nil when nobody listens.
 func (n *narrator) events() func(apply.Event) {
-	if n.engine.Events == nil {
+	if len(n.sinks) == 0 {
 		return nil
 	}
 	return n.tell
@@ -34,13 +39,19 @@ func (n *narrator) tell(event apply.Event) {
 		}
 		n.lost = true
 	}
+	for _, sink := range n.sinks {
+		deliver(sink, event)
+	}
+}
+
+func deliver(sink func(apply.Event), event apply.Event) {
 	defer func() { _ = recover() }()
-	n.engine.Events(event)
+	sink(event)
 }
 
 // ofLock tells of a lock.
 func (n *narrator) ofLock(handle lease.Handle, phase string, detail map[string]any) {
-	if n.engine.Events == nil {
+	if len(n.sinks) == 0 {
 		return
 	}
 	n.tell(apply.Event{RunID: handle.Fence().Holder, At: n.engine.Now(), Phase: phase, Detail: detail})
@@ -49,7 +60,7 @@ func (n *narrator) ofLock(handle lease.Handle, phase string, detail map[string]a
 // ofRenewals tells of every renewal of a lock that tells of them itself.
 func (n *narrator) ofRenewals(handle lease.Handle) {
 	observed, ok := handle.(lease.Observed)
-	if !ok || n.engine.Events == nil {
+	if !ok || len(n.sinks) == 0 {
 		return
 	}
 	owner := handle.Fence().Holder

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -14,12 +15,12 @@ import (
 // holding does work under a lock and is the only way to one: it tells that the lock was
 // taken, of its renewals, of its loss and of a release that failed (EX-39), and gives it
 // back whatever happens, unless a call may still be in flight (LS-10).
-func (e *Engine) holding(ctx context.Context, locker lease.Locker, work func(h *held) error) error {
+func (e *Engine) holding(ctx context.Context, locker lease.Locker, events func(apply.Event), work func(h *held) error) error {
 	handle, err := locker.Acquire(ctx)
 	if err != nil {
 		return err
 	}
-	h := &held{Handle: handle, narrator: e.narrator(), inFlight: true} // until the work has returned
+	h := &held{Handle: handle, narrator: e.narrator(events), inFlight: true} // until the work has returned
 	defer func() {
 		if h.inFlight {
 			h.Abandon()
@@ -39,7 +40,7 @@ func (e *Engine) holding(ctx context.Context, locker lease.Locker, work func(h *
 
 // underLock does work with the state of a place as it is under its lock.
 func (e *Engine) underLock(ctx context.Context, at Place, work func(h *held, current *state.Snapshot) error) error {
-	return e.holding(ctx, at.Locker, func(h *held) error {
+	return e.holding(ctx, at.Locker, nil, func(h *held) error {
 		current, err := at.Load(ctx)
 		if err != nil {
 			return err
