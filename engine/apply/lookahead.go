@@ -44,7 +44,7 @@ func heavy(values map[string]any) bool { return model.HeapSize(values) > maxWait
 // write that fails stops the run at once.
 func (l *lookahead) create(t *task, c *plan.Change) error {
 	inputs, row := l.prepare(t, c)
-	if row == nil {
+	if row == nil || t.sessions.occupied(t.control.stopped, row, inputs) {
 		return t.node(c, t.create)
 	}
 	err := t.journal.writeAhead(row, nil)

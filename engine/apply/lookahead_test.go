@@ -76,13 +76,20 @@ func TestLookahead(t *testing.T) {
 		{"an update marks its row at the last moment", things, crowd(applytest.Thing, 300, "2"), 4, 4},
 		{"so does a delete", things, nil, 4, 4},
 		{"a crash would report untraceable nodes as leaks", nil, crowd(applytest.Ticket, 20, "1"), 4, 4},
+		{"nothing is claimed that is there already", nil, crowd(applytest.Thing, 20, "occupied"), 4, 4},
 		{"large inputs do not pile up", []ir.Node{large}, append(crowd(applytest.Thing, 20, ref("large", "sum")), large), 4, 4},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				b := newBench(t)
 				b.mustApply(c.from)
-				b.adjust = func(r *apply.Run) { r.Parallelism = c.parallelism }
+				b.adjust = func(r *apply.Run) {
+					r.Parallelism = c.parallelism
+					r.Provider = b.opening(func(_ model.Settings, _ model.Credentials, s *model.Session) error {
+						s.Occupied = func(r *model.Request) bool { return r.Inputs["value"] == "occupied" }
+						return nil
+					})
+				}
 				resume := b.holdCalls(nil)
 				wait := b.applyPaused(c.to)
 				if marked := len(apply.InFlight(b.snapshot())); marked != c.marked || len(b.world.calls) != c.parallelism {

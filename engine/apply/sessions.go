@@ -68,6 +68,18 @@ func (s *sessions) open(ctx context.Context, name string) (*model.Session, error
 	return cmp.Or(session, &model.Session{}), nil
 }
 
+// occupied reports whether a create may find something in its place; true if nobody can say.
+func (s *sessions) occupied(ctx context.Context, row *state.Row, inputs map[string]any) bool {
+	session, err := s.get(ctx, row.Provider)
+	if err != nil || session.Occupied == nil {
+		return err != nil
+	}
+	occupied, _, err := within(ctx, s.grace, func(context.Context) (bool, error) {
+		return session.Occupied(&model.Request{Node: model.NodeOf(row.ID), Owner: s.owner, Inputs: inputs}), nil
+	})
+	return occupied || err != nil
+}
+
 // flush makes durable what the provider of a row has done so far.
 func (s *sessions) flush(ctx context.Context, row *state.Row) error {
 	session, err := s.get(ctx, row.Provider)

@@ -23,6 +23,10 @@ type Session struct {
 	// Accounts are those that the run may reach, by alias; "" is the default one. A resource
 	// chooses by its AliasField. nil = the provider has no accounts.
 	Accounts map[string]Account
+	// Occupied is for a provider whose Delete cannot tell what an attempt made. It reports,
+	// cheaply, whether something may lie where a create would write. The row of such a node is not
+	// written long before its call: after a crash it would claim what was never touched. May be nil.
+	Occupied func(r *Request) bool
 	// Flush makes durable what creates and updates have done that succeeded so far; nil = it is
 	// durable when they return, as a delete always is. It is called, concurrently, before their
 	// rows are confirmed.

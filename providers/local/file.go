@@ -1,9 +1,12 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
+	"os"
+	"path/filepath"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
@@ -43,6 +46,19 @@ func (f files) Delete(ctx context.Context, r *model.Request) error {
 		return failed("delete", r, err)
 	}
 	return failed("delete", r, f.deleteFile(ctx, r))
+}
+
+// occupied reports whether anything lies at the path of a file, or nobody can tell.
+func (f files) occupied(r *model.Request) bool {
+	if r.Node.Type != typeFile {
+		return false
+	}
+	path, _ := literal(r, fieldPath)
+	at, err := f.policy.locate(r, path)
+	if err == nil {
+		_, err = os.Lstat(filepath.Join(at.root, at.path))
+	}
+	return !errors.Is(err, fs.ErrNotExist)
 }
 
 func (f files) writeFile(ctx context.Context, r *model.Request) (model.Outputs, error) {
@@ -90,6 +106,12 @@ func (f files) readFile(r *model.Request) (model.Observed, error) {
 	at, err := locate(r, path)
 	if err != nil {
 		return nil, err
+	}
+	if r.Prior != nil && !written(r) {
+		// A refresh would record somebody else's file as the outputs of this node.
+		if ours, err := at.mayHold(r.Inputs[fieldContent]); !ours {
+			return nil, cmp.Or(err, fs.ErrNotExist)
+		}
 	}
 	sum, err := at.checksum()
 	if err != nil {

@@ -51,9 +51,9 @@ func (p *Provider) Validate(_ context.Context, nodes []*model.Request) error {
 
 // Open needs neither settings nor credentials: where files may go is the policy's to say.
 func (p *Provider) Open(context.Context, model.Settings, model.Credentials, model.Owner) (*model.Session, error) {
-	folders := &flusher{}
-	return &model.Session{Flush: folders.flush, Types: map[string]model.Operations{
-		typeFile:       files{p.policy, &p.locks, folders},
+	f := files{p.policy, &p.locks, &flusher{}}
+	return &model.Session{Occupied: f.occupied, Flush: f.flusher.flush, Types: map[string]model.Operations{
+		typeFile:       f,
 		typeSourceFile: sourceFiles{},
 		typeNull:       nulls{},
 	}}, nil
