@@ -3,6 +3,7 @@ package apply
 import (
 	"context"
 
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -19,6 +20,9 @@ func (x *execution) earlyPhase(ctx context.Context) error {
 	}
 	due := make(map[string]*plan.Change, len(early))
 	for _, c := range early {
+		if err := x.replaceable(c); err != nil {
+			return err
+		}
 		due[recordedAs(c)] = c
 	}
 	g, err := recordedGraph(x.plan.Snapshot)
@@ -35,6 +39,22 @@ func (x *execution) earlyPhase(ctx context.Context) error {
 			return t.timed(c, t.deleteHalf) // its start is reported with the create
 		}
 	})
+}
+
+// replaceable refuses to destroy an old half whose replacement is certain to be invalid, although
+// its inputs cannot be resolved yet (providers.md D15).
+func (x *execution) replaceable(c *plan.Change) error {
+	schema := x.Schemas.Type(model.TypeOf(c.NodeID))
+	if c.Action != plan.Replace || schema == nil {
+		return nil
+	}
+	wrong := schema.CheckShapes(c.Desired.Properties)
+	if wrong == nil {
+		return nil
+	}
+	e := model.Errorf(model.ProviderError, model.ClassUser, "%s: field '%s' %s; nothing was destroyed, correct the field", c.NodeID, wrong.Path, wrong.Text)
+	e.NodeID, e.Op, e.ResourceType = c.NodeID, string(c.Action), schema.Name
+	return e
 }
 
 // recordedAs is the node of the recorded graph that stands for what a change takes away.

@@ -278,3 +278,12 @@ func TestDataIsNeverDeleted(t *testing.T) {
 	b.wantCalls()
 	b.wantStatuses(map[string]string{})
 }
+
+func TestNothingGoesEarlyForAnInvalidReplacement(t *testing.T) {
+	b := newBench(t)
+	b.mustApply([]ir.Node{thing("a", "k", "1"), keyed("b", ref("a", "id"), "1")})
+	b.wantCalls("create a", "create b")
+	_, err := b.apply([]ir.Node{thing("a", "k2", "1"), keyed("b", ref("a", "id"), []any{ref("a", "sum")})})
+	wantError(t, err, model.ProviderError, "'value' must be a str")
+	b.wantCalls()
+}

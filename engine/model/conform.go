@@ -29,6 +29,14 @@ func (t *ResourceType) CheckProperties(properties map[string]any) *Violation {
 	return c.first
 }
 
+// CheckShapes is CheckProperties that also refuses a list or a map with a handle in it where
+// another shape belongs: whatever the handle resolves to, CheckInputs will refuse it.
+func (t *ResourceType) CheckShapes(properties map[string]any) *Violation {
+	c := conformance{shapes: true}
+	c.resource(t, properties, nil)
+	return c.first
+}
+
 // Violation is where and how a value breaks its declaration. It never holds the value.
 type Violation struct {
 	Path string // "ingress.0.from_port"
@@ -43,7 +51,9 @@ type conformance struct {
 	// was written, so that a scalar may still be the text of another, and forgives what
 	// is wrong with a part that holds a handle (providers.md 1.14).
 	loose bool
-	first *Violation
+	// shapes: a wrong shape is never forgiven.
+	shapes bool
+	first  *Violation
 }
 
 func (c *conformance) fail(path, format string, args ...any) {
@@ -114,7 +124,7 @@ func (c *conformance) value(t *FieldType, v any, path string) {
 
 // mismatch refuses a value of another shape than its type.
 func (c *conformance) mismatch(v any, path, shape string) {
-	if !c.loose || !HasHandle(v) {
+	if c.shapes || !c.loose || !HasHandle(v) {
 		c.fail(path, "must be %s", shape)
 	}
 }
