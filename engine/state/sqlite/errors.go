@@ -20,7 +20,11 @@ func failure(what string, err error) error {
 	if _, known := errors.AsType[*model.Error](err); known {
 		return err
 	}
-	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
+	if errors.Is(err, context.DeadlineExceeded) {
+		return stateError(model.ClassTransient, errors.Join(state.ErrUnavailable, err),
+			what+": the operation was stopped before it ended; see whether another process, perhaps a suspended one, is writing the file")
+	}
+	if errors.Is(err, context.Canceled) {
 		return stateError(model.ClassTransient, errors.Join(state.ErrUnavailable, err), what+": the operation was stopped before it ended")
 	}
 	e, ok := errors.AsType[*sqlite.Error](err)
