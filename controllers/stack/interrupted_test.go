@@ -119,7 +119,7 @@ func TestStoreRestored(t *testing.T) {
 	conn, err := pgx.Connect(t.Context(), l.dsn)
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	defer conn.Close(context.Background())
-	tables := []string{"partitions", "nodes", "pending_destroys", "outputs", "stack_names", "plans"}
+	tables := []string{"partitions", "nodes", "pending_destroys", "outputs", "stack_names", "plans", "runs", "run_events"}
 	for _, table := range tables {
 		_, err := conn.Exec(t.Context(), "create table backup_"+table+" as table "+table)
 		l.Expect(err).NotTo(gomega.HaveOccurred())
@@ -129,7 +129,7 @@ func TestStoreRestored(t *testing.T) {
 	later := s.Status.State.Serial
 	tx, err := conn.Begin(t.Context())
 	l.Expect(err).NotTo(gomega.HaveOccurred())
-	_, err = tx.Exec(t.Context(), "truncate partitions, nodes, pending_destroys, outputs, stack_names, plans")
+	_, err = tx.Exec(t.Context(), "truncate partitions, nodes, pending_destroys, outputs, stack_names, plans, runs, run_events")
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	for _, table := range tables {
 		_, err := tx.Exec(t.Context(), "insert into "+table+" table backup_"+table)

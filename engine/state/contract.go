@@ -32,6 +32,7 @@ type OperatorStore interface { //nolint:interfacebloat // the whole contract
 	Partitions
 	Owners
 	StackLister
+	Runs
 	SealingKeys
 	io.Closer
 	// Plans are the plan records of the store's partitions.

@@ -187,6 +187,7 @@ func (s *Store) PurgePartition(ctx context.Context, partition, namespace string)
 	err = s.do(ctx, what, func(ctx context.Context) error {
 		tag, err := s.pool.Exec(asWrite(ctx), `with ended as (`+endedPartition+`), published as (delete from outputs t using ended where t.partition_id = ended.id),
 			names as (delete from stack_names t using ended where t.partition_id = ended.id),
+			ran as (delete from runs t using ended where t.partition_id = ended.id),
 			planned as (delete from plans t using ended where t.partition_id = ended.id)
 			update partitions p set ended_by = 'purged', mark = '', mark_serial = 0 from ended where p.id = ended.id`,
 			id, s.options.Installation, namespace, supportedVersion)

@@ -145,6 +145,10 @@ func TestNewerSchema(t *testing.T) {
 		"Bind":                  func() error { _, _, err := running.Bind(ctx, state.Owner{Name: "new", UID: "u"}, ""); return err },
 		"BeginPurge":            func() error { _, err := running.BeginPurge(ctx, partition, 1); return err },
 		"Heartbeat":             func() error { return running.Heartbeat(ctx) },
+		"BeginRun":              func() error { return running.BeginRun(ctx, partition, first, state.RunStart{}) },
+		"AppendRunEvents":       func() error { return running.AppendRunEvents(ctx, partition, first.Epoch, []state.RunEvent{{Seq: 1}}) },
+		"FinishRun":             func() error { return running.FinishRun(ctx, partition, first.Epoch, state.RunEnd{}) },
+		"PruneRuns":             func() error { return running.PruneRuns(ctx, time.Now()) },
 		"RecordSealingKey":      func() error { _, err := running.RecordSealingKey(ctx, "", "00000000"); return err },
 		"Mark":                  func() error { return running.Mark(ctx, partition, 1, "x") },
 		"a replica that starts": func() error { _, err := open(t, dsn).Load(ctx, partition); return err },
@@ -159,7 +163,7 @@ func TestNewerSchema(t *testing.T) {
 	}
 
 	reads := []string{"Load", "Serial", "Holds", "Checks", "Marked", "SealingKey", "HoldsKeyed", "Partition", "PartitionsNamed", "LivePartitions", "Orphans", "OrphansBefore",
-		"Unowned", "PartitionOf", "StackPartitions", "Plans.Current", "Plans", "Close", "Label"}
+		"Unowned", "LatestRuns", "RunEvents", "PartitionOf", "StackPartitions", "Plans.Current", "Plans", "Close", "Label"}
 	for prefix, value := range map[string]any{"": running, "Plans.": running.Plans()} {
 		for m := range reflect.TypeOf(value).Methods() {
 			if name := prefix + m.Name; methods[name] == nil && !slices.Contains(reads, name) {

@@ -13,7 +13,7 @@ import (
 // ourRelations are the tables of this form and of the older one.
 var ourRelations = []string{
 	"schema_migrations", "partitions", "nodes", "pending_destroys", "outputs", "stack_names", "plans", "sealing_keys", "heartbeats",
-	"meta", "locks",
+	"runs", "run_events", "meta", "locks",
 }
 
 // relationsQuery tells whether the tables were made, and of the first of them that is no
