@@ -86,6 +86,10 @@ type StackSpec struct {
 	// +optional
 	Deletion *StackDeletion `json:"deletion,omitempty"`
 
+	// History says how many past runs status shows. Absent means 10.
+	// +optional
+	History *StackHistory `json:"history,omitempty"`
+
 	// PlanView says how plans are shown in the ConfigMap "<stack>-plan". Absent means that
 	// they are published there with their printable values.
 	// +optional

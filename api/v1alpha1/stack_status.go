@@ -5,7 +5,8 @@ import (
 )
 
 // StackStatus holds counts, digests and short messages; plans and state live in the
-// state store. It stays below 8 KiB whatever the Stack manages.
+// state store. Whatever the Stack manages, it stays below 8 KiB, and its history adds less
+// than 500 bytes a run.
 type StackStatus struct {
 	// ObservedGeneration is the generation whose outcome the conditions describe.
 	// +optional
@@ -71,6 +72,12 @@ type StackStatus struct {
 	// Lock is present while a run holds this Stack's lock.
 	// +optional
 	Lock *StackLock `json:"lock,omitempty"`
+
+	// History lists the runs that have ended, the latest first, up to spec.history.limit.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=15
+	History []PastRun `json:"history,omitempty"`
 
 	// Outputs is about the committed outputs.
 	// +optional

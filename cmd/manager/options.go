@@ -38,6 +38,7 @@ type options struct {
 	sealingKey     string
 
 	orphanRetention time.Duration
+	runRetention    time.Duration
 	fuel            int64
 	memory          int64
 	memoryTotal     int64
@@ -69,6 +70,7 @@ func parse(args []string, output io.Writer) (*options, error) {
 	f.Int64Var(&o.localQuota.NamespaceBytes, "local-namespace-bytes", local.DefaultNamespaceBytes, "`bytes` that the local files of one namespace may take, those of deleted Stacks included; a file takes whole blocks of 4 KiB, a folder one")
 	f.IntVar(&o.localQuota.NamespaceFiles, "local-namespace-files", local.DefaultNamespaceFiles, "`number` of local files and folders that one namespace may have, those of deleted Stacks included")
 	f.Int64Var(&o.localQuota.FreeFloor, "local-free-floor", 0, "`bytes` of the volume below --local-data-root that no file may grow into; 0 means a twentieth of the volume, at most 67108864")
+	f.DurationVar(&o.runRetention, "run-retention", 30*24*time.Hour, "delete the record and events of runs that started this long ago; 0 keeps the latest of each Stack whatever their age")
 	f.DurationVar(&o.orphanRetention, "orphan-retention", 0, "purge what was orphaned this long ago: its record, and its local files; 0 keeps it until somebody asks, as deletion policy Orphan promises")
 	f.Int64Var(&o.memory, "memory", 0, fmt.Sprintf("bytes that the values of one evaluation may take, at most %d; 0 means 268435456; the heap grows to twice as much", int64(maxMemory)))
 	f.Int64Var(&o.memoryTotal, "memory-total", 0, fmt.Sprintf("bytes that the work on all Stacks may take together, at least %d; what does not fit waits, or is refused if it never will; 0 means 70 %% of the limit that the process runs under ($GOMEMLIMIT, else the container's, else the machine's memory)", int64(minMemoryTotal)))
@@ -108,6 +110,8 @@ func (o *options) check() error {
 		return fmt.Errorf("--sealing-key-secret must be the name of a Secret")
 	case o.localQuota.NamespaceBytes < 1 || o.localQuota.NamespaceFiles < 1 || o.localQuota.FreeFloor < 0:
 		return fmt.Errorf("--local-namespace-bytes and --local-namespace-files must be above 0 and --local-free-floor not below")
+	case o.runRetention < 0:
+		return fmt.Errorf("--run-retention must not be negative")
 	case o.orphanRetention != 0 && o.orphanRetention < time.Hour:
 		return fmt.Errorf("--orphan-retention must be at least 1h, or 0 to keep what is orphaned")
 	case o.fuel < 0 || o.fuel > maxFuel:

@@ -21,6 +21,7 @@ func TestParse(t *testing.T) {
 		{"more memory than an evaluation may have", []string{"--memory=4294967297"}, "--memory must be from 0 to 4294967296"},
 		{"no room for local files", []string{"--local-namespace-bytes=0"}, "--local-namespace-bytes"},
 		{"less than no floor", []string{"--local-free-floor=-1"}, "--local-free-floor"},
+		{"runs deleted before they start", []string{"--run-retention=-1h"}, "--run-retention"},
 		{"orphans purged before anybody has seen them", []string{"--orphan-retention=59m"}, "--orphan-retention"},
 		{"no run slots", []string{"--run-slots=0"}, "--run-slots"},
 		{"no workers", []string{"--concurrent=0"}, "--concurrent"},

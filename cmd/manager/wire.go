@@ -120,7 +120,7 @@ func addStacks(mgr manager.Manager, config *rest.Config, o *options, installatio
 			TTL: o.leaseTTL, Renew: o.leaseRenew, Grace: o.leaseGrace,
 		},
 		SealingKey: o.sealingKey,
-		Folders:    files.Folders(), Retention: o.orphanRetention,
+		Folders:    files.Folders(), Retention: o.orphanRetention, RunRetention: o.runRetention,
 		RunSlots: o.runSlots,
 		Controller: controller.Options{
 			MaxConcurrentReconciles: o.concurrent,

@@ -85,6 +85,7 @@ func (r *Reconciler) checkRecord(ctx context.Context, n *run) error {
 		return staleHead("the plan was superseded")
 	}
 	n.started, n.scope.ran = true, true
+	r.logStart(ctx, n)
 	r.reportApproval(ctx, n)
 	return nil
 }

@@ -71,6 +71,8 @@ type Reconciler struct {
 	Folders Folders // nil = there are none
 	// Retention is after how long orphans are purged by themselves; 0 = never.
 	Retention time.Duration
+	// RunRetention is after how long the log of a run is deleted; 0 = only when there are too many.
+	RunRetention time.Duration
 
 	Metrics *Metrics
 	// Fuel is the step budget of an evaluation; 0 takes the engine's default.

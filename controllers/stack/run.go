@@ -13,6 +13,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/runlog"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
@@ -49,7 +50,7 @@ func (r *Reconciler) runApply(ctx context.Context, run *run, limit int64) outcom
 	result, err := r.Engine.Apply(state.LimitLoad(working, limit), engine.ApplyRequest{
 		Compilation: pl.compilation, Place: r.placeOf(run),
 		Owner: r.ownerOf(sc), OnFailure: onFailure(sc.stack), Plan: pl.takePlan(), Expect: record.ChangesetDigest, Gate: run.gate(r),
-		Parallelism: parallelism(&sc.stack.Spec), Retain: sc.room.retain,
+		Parallelism: parallelism(&sc.stack.Spec), Retain: sc.room.retain, Events: run.log.Add,
 	})
 	r.recordResult(ctx, run, result, err)
 	if err != nil {
@@ -71,6 +72,7 @@ type run struct {
 	operation string
 	execute   func(context.Context) outcome
 	lock      *runLock
+	log       *runlog.Log
 	epoch     atomic.Int64 // of the lock; 0 until it is taken
 	started   bool         // the record says Applying
 	phase     apply.Phase  // the last that began; "" = none
@@ -88,6 +90,7 @@ func (r *Reconciler) begin(sc *scope, pl *planned, record *state.PlanRecord, v v
 		decision = v1alpha1.PlanApproved
 	}
 	sc.found.plan = planStatus(record, decision)
+	n.log = &runlog.Log{Store: r.Store, Partition: sc.partition(), Scrub: sc.session.Scrub}
 	n.lock = &runLock{
 		inner: r.Leases.For(sc.key(), sc.partition()),
 		taken: func(ctx context.Context, handle lease.Handle) {
@@ -187,6 +190,7 @@ func (r *Reconciler) recordResult(ctx context.Context, n *run, result *engine.Re
 		}
 		_, err := r.Store.Plans().Advance(ctx, sc.partition(), n.record.ID, []state.PlanStatus{state.PlanApplying}, to, reason, n.lock.fence())
 		note("record the plan", err)
+		r.logEnd(ctx, n, runErr)
 	}
 	going := n.operation == operationDestroy && runErr == nil // and its view with it
 	if n.started && result != nil && result.Plan != nil && !going {

@@ -22,6 +22,7 @@ type findings struct {
 	plan        *v1alpha1.StackPlan
 	lastApplied *v1alpha1.StackApplied
 	state       *v1alpha1.StackState
+	history     []v1alpha1.PastRun
 	outputs     *v1alpha1.StackOutputs
 	request     string // the request that was acted on, as a token
 	purge       string // the request to purge that was acted on, as a token
@@ -67,6 +68,7 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 	replace(&next.LastApplied, f.lastApplied)
 	replace(&next.State, f.state)
 	replace(&next.Outputs, f.outputs)
+	next.History = nextHistory(next.History, f.history, &stack.Spec)
 	if f.idle && awaited(&next) != "" {
 		next.Plan.Decision = v1alpha1.PlanSuperseded
 	}

@@ -37,6 +37,8 @@ type Config struct {
 	Folders Folders
 	// Retention is after how long orphans are purged by themselves; 0 = never.
 	Retention time.Duration
+	// RunRetention is after how long the log of a run is deleted; 0 = only when there are too many.
+	RunRetention time.Duration
 	// RunSlots is how many runs go on at once; 0 takes DefaultRunSlots.
 	RunSlots int
 	// Clock times runs and status; nil = the machine's.
@@ -92,7 +94,7 @@ func Setup(mgr ctrl.Manager, c Config) (*Reconciler, error) {
 		Installation: c.Installation, Engine: c.Engine, Store: c.State, Leases: leases,
 		Views:   &planview.Publisher{Client: mgr.GetClient(), Live: mgr.GetAPIReader()},
 		Secrets: sessions, RunSlots: c.RunSlots, Clock: c.Clock,
-		Folders: c.Folders, Retention: c.Retention,
+		Folders: c.Folders, Retention: c.Retention, RunRetention: c.RunRetention,
 		Metrics: c.Metrics, Fuel: c.Fuel, Memory: c.Memory, MemoryTotal: c.MemoryTotal, Jitter: c.Jitter,
 	})
 	if err := r.SetupWithManager(mgr, c.Controller); err != nil {

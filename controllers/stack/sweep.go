@@ -39,7 +39,7 @@ func (r *Reconciler) KeepSweeping(ctx context.Context) error {
 	}
 }
 
-// sweep ends what Stacks left that are gone without their finalizer, and purges what was
+// sweep ends what Stacks left that are gone without their finalizer, deletes old runs, and purges what was
 // orphaned for longer than the retention. One that fails keeps no other from its turn.
 func (r *Reconciler) sweep(ctx context.Context) error {
 	there, err := r.existing(ctx)
@@ -47,6 +47,9 @@ func (r *Reconciler) sweep(ctx context.Context) error {
 		return err
 	}
 	err = r.sweepVanished(ctx, there)
+	if r.RunRetention > 0 {
+		err = errors.Join(err, r.Store.PruneRuns(ctx, r.Now().Add(-r.RunRetention)))
+	}
 	if r.Retention > 0 {
 		before := r.Now().Add(-r.Retention)
 		err = errors.Join(err, r.sweepOrphans(ctx, before), r.sweepFolders(ctx, before))

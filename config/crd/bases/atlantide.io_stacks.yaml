@@ -112,6 +112,18 @@ spec:
                     - Destroy
                     type: string
                 type: object
+              history:
+                description: History says how many past runs status shows. Absent
+                  means 10.
+                properties:
+                  limit:
+                    description: Limit is the most entries of status.history. Absent
+                      means 10.
+                    format: int32
+                    maximum: 15
+                    minimum: 0
+                    type: integer
+                type: object
               inputs:
                 description: |-
                   Inputs are the values of the configuration's input() calls, by name, with their
@@ -324,7 +336,8 @@ spec:
           status:
             description: |-
               StackStatus holds counts, digests and short messages; plans and state live in the
-              state store. It stays below 8 KiB whatever the Stack manages.
+              state store. Whatever the Stack manages, it stays below 8 KiB, and its history adds less
+              than 500 bytes a run.
             properties:
               artifact:
                 description: Artifact is the configuration that was last evaluated.
@@ -455,6 +468,60 @@ spec:
                 - count
                 - lastTime
                 type: object
+              history:
+                description: History lists the runs that have ended, the latest first,
+                  up to spec.history.limit.
+                items:
+                  description: PastRun is a run that has ended. Its events are in
+                    the state store.
+                  properties:
+                    artifactDigest:
+                      description: ArtifactDigest is the digest of the compiled configuration.
+                        It is absent for a deletion.
+                      type: string
+                    cause:
+                      description: Cause is why there was something to do.
+                      properties:
+                        kind:
+                          description: Kind is Source, Input, Drift or Request.
+                          type: string
+                        revision:
+                          description: Revision is that of the source. It is absent
+                            for a deletion.
+                          type: string
+                      required:
+                      - kind
+                      type: object
+                    finishedAt:
+                      description: FinishedAt is when it ended. It is absent for a
+                        run that is Lost.
+                      format: date-time
+                      type: string
+                    outcome:
+                      description: Outcome is Succeeded, Failed, Cancelled, HandedOver,
+                        or Lost if the end was never recorded.
+                      type: string
+                    planDigest:
+                      description: PlanDigest is the changeset digest of the plan
+                        that ran.
+                      type: string
+                    startedAt:
+                      description: StartedAt is when the run began to apply its plan.
+                      format: date-time
+                      type: string
+                    text:
+                      description: Text is the plan in one line.
+                      type: string
+                  required:
+                  - cause
+                  - outcome
+                  - planDigest
+                  - startedAt
+                  - text
+                  type: object
+                maxItems: 15
+                type: array
+                x-kubernetes-list-type: atomic
               lastApplied:
                 description: LastApplied is what the last successful run applied.
                 properties:

@@ -1,0 +1,128 @@
+// Package runlog writes the events of a run to the state store: scrubbed, bounded, in batches, and
+// without ever making the run wait. It must never know Kubernetes, nor decide anything about a run.
+package runlog
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/engine/apply"
+	"github.com/atlantide-org/atlantide-operator/engine/lease"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
+	"github.com/atlantide-org/atlantide-operator/engine/secrets"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
+)
+
+// Log is the log of one run. Add is safe for concurrent use; Start and then Finish are called once.
+type Log struct {
+	Store     state.Runs
+	Partition string
+	Scrub     func(text string) string // takes the run's secrets out
+
+	fence   model.Fence
+	start   state.RunStart
+	stop    chan struct{}
+	writer  sync.WaitGroup
+	begun   bool // the store has the run
+	written int  // events that the store has
+
+	mu      sync.Mutex
+	events  []state.RunEvent
+	dropped int
+}
+
+const (
+	flushPeriod = 2 * time.Second
+	maxText     = 512 // bytes of a node id, a detail or an error
+	// maxRoutine leaves room for the failure and the end of a large run.
+	maxRoutine = state.MaxRunEvents - 200
+)
+
+// Add takes an event, also before Start.
+func (l *Log) Add(e apply.Event) {
+	limit := state.MaxRunEvents
+	if _, failed := e.Detail["error"]; !failed {
+		switch {
+		case e.Phase == lease.EventRenew:
+			return
+		case e.NodeID != "" && e.Phase != apply.EventLate:
+			limit = maxRoutine
+		}
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.events) >= limit {
+		l.dropped++
+		return
+	}
+	var detail []string
+	for _, key := range slices.Sorted(maps.Keys(e.Detail)) {
+		detail = append(detail, fmt.Sprintf("%s=%v", key, secrets.Redact(e.Detail[key])))
+	}
+	l.events = append(l.events, state.RunEvent{
+		Seq: len(l.events) + 1, At: e.At, Phase: e.Phase, Action: e.Action, NodeID: l.text(e.NodeID), Detail: l.text(strings.Join(detail, " ")),
+	})
+}
+
+// text scrubs first: a secret that was escaped or cut might not be recognised.
+func (l *Log) text(s string) string { return clip.To(safetext.Line(l.Scrub(s)), maxText) }
+
+// Start writes the run and its events in the background, until Finish or the end of ctx.
+func (l *Log) Start(ctx context.Context, fence model.Fence, start state.RunStart) {
+	l.fence, l.start, l.stop = fence, start, make(chan struct{})
+	l.writer.Go(func() {
+		for {
+			// Finish waits for this write, which therefore must not take long.
+			bounded, cancel := context.WithTimeout(ctx, flushPeriod)
+			_ = l.flush(bounded) // the next flush tries again, and Finish reports
+			cancel()
+			select {
+			case <-time.After(flushPeriod):
+			case <-l.stop:
+				return
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
+}
+
+// Finish writes what is left and how the run ended. It is called before the lock is released.
+func (l *Log) Finish(ctx context.Context, end state.RunEnd) error {
+	close(l.stop)
+	l.writer.Wait()
+	if err := l.flush(ctx); err != nil {
+		return err
+	}
+	l.mu.Lock()
+	end.Error, end.DroppedEvents = l.text(end.Error), l.dropped
+	l.mu.Unlock()
+	return l.Store.FinishRun(ctx, l.Partition, l.fence.Epoch, end)
+}
+
+func (l *Log) flush(ctx context.Context) error {
+	if !l.begun {
+		if err := l.Store.BeginRun(ctx, l.Partition, l.fence, l.start); err != nil {
+			return err
+		}
+		l.begun = true
+	}
+	l.mu.Lock()
+	batch := l.events[l.written:]
+	l.mu.Unlock()
+	if len(batch) == 0 {
+		return nil
+	}
+	if err := l.Store.AppendRunEvents(ctx, l.Partition, l.fence.Epoch, batch); err != nil {
+		return err
+	}
+	l.written += len(batch)
+	return nil
+}

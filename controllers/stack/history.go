@@ -1,0 +1,104 @@
+package stack
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
+)
+
+// logStart begins the log of a run whose plan has just become Applying.
+func (r *Reconciler) logStart(ctx context.Context, n *run) {
+	start := state.RunStart{
+		StartedAt: r.Now(), Operation: n.operation, PlanDigest: n.record.ChangesetDigest, Summary: n.scope.found.plan.Text, Cause: v1alpha1.CauseRequest,
+	}
+	if head := n.record.Head; n.operation == operationApply {
+		start.ArtifactDigest, start.Revision, start.Cause = head.ArtifactDigest, head.Revision, runCause(&n.scope.stack.Status, head)
+	}
+	n.log.Start(detached(ctx), *n.lock.fence(), start) // a cancelled run still logs its rollback
+}
+
+// logTimeout keeps a slow log from using up the time in which a run's result has to be recorded.
+const logTimeout = recordTimeout / 4
+
+// logEnd ends the log and reads status.history from it, which so includes runs that could write no
+// status. A failure changes nothing for the Stack: the next run shows this one as Lost.
+func (r *Reconciler) logEnd(ctx context.Context, n *run, runErr error) {
+	ctx, cancel := context.WithTimeout(ctx, logTimeout)
+	defer cancel()
+	if err := n.log.Finish(ctx, n.end(runErr, r.Now())); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "cannot write the log of a run")
+		return
+	}
+	runs, err := r.Store.LatestRuns(ctx, n.scope.partition(), historyLimit(&n.scope.stack.Spec))
+	if err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "cannot read the history of runs")
+	}
+	n.scope.found.history = pastRuns(runs)
+}
+
+func (n *run) end(err error, now time.Time) state.RunEnd {
+	if err == nil {
+		return state.RunEnd{FinishedAt: now, Outcome: state.RunSucceeded}
+	}
+	end := state.RunEnd{FinishedAt: now, Outcome: state.RunFailed, Error: err.Error()}
+	switch {
+	case n.handedOver(err):
+		end.Outcome = state.RunHandedOver
+	case n.wasCancelled(err):
+		end.Outcome = state.RunCancelled
+	}
+	return end
+}
+
+// runCause compares a head with the last one that was applied, as far as status still shows it.
+func runCause(status *v1alpha1.StackStatus, head state.Head) string {
+	last := slices.IndexFunc(status.History, func(p v1alpha1.PastRun) bool { return p.Outcome == string(state.RunSucceeded) })
+	switch {
+	case last >= 0 && status.History[last].Cause.Revision != head.Revision:
+		return v1alpha1.CauseSource
+	case status.LastApplied != nil && status.LastApplied.IRDigest == head.ArtifactDigest:
+		return v1alpha1.CauseDrift
+	case last >= 0:
+		return v1alpha1.CauseInput
+	}
+	return v1alpha1.CauseSource
+}
+
+func pastRuns(runs []state.Run) (past []v1alpha1.PastRun) {
+	for i := range runs {
+		r := &runs[i]
+		if r.Outcome == "" { // a successor that is still running
+			continue
+		}
+		p := v1alpha1.PastRun{
+			PlanDigest: r.PlanDigest, ArtifactDigest: r.ArtifactDigest, Outcome: string(r.Outcome), Text: r.Summary,
+			StartedAt: metav1.NewTime(r.StartedAt).Rfc3339Copy(), Cause: v1alpha1.RunCause{Kind: r.Cause, Revision: r.Revision},
+		}
+		if !r.FinishedAt.IsZero() {
+			p.FinishedAt = new(metav1.NewTime(r.FinishedAt).Rfc3339Copy())
+		}
+		past = append(past, p)
+	}
+	return past
+}
+
+// nextHistory is what a run found, else what status has, within the limit.
+func nextHistory(history, found []v1alpha1.PastRun, spec *v1alpha1.StackSpec) []v1alpha1.PastRun {
+	if found != nil {
+		history = found
+	}
+	return history[:min(len(history), historyLimit(spec))]
+}
+
+func historyLimit(spec *v1alpha1.StackSpec) int {
+	if spec.History == nil || spec.History.Limit == nil {
+		return v1alpha1.DefaultHistoryLimit
+	}
+	return int(*spec.History.Limit)
+}
