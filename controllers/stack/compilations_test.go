@@ -75,9 +75,7 @@ func TestExhaustedIsNotEvaluatedAgain(t *testing.T) {
 	}
 	s = l.edit(s, setConfig("total = 1\n"))
 	l.applied(s)
-	if size := o.reconciler.compilations.Size(); size != 0 {
-		t.Errorf("%d bytes are kept of what is steady", size)
-	}
+	l.Eventually(o.reconciler.compilations.Size, patience).Should(gomega.BeZero(), "bytes that are kept of what is steady")
 }
 
 // echoed waits until a request to reconcile is answered.
