@@ -54,7 +54,7 @@ func (r *Reconciler) delete(ctx context.Context, sc *scope) outcome {
 		return r.orphan(ctx, sc, snapshot)
 	case sc.stack.Spec.Suspend:
 		return blocked(v1alpha1.ReasonDeletionSuspended, fmt.Sprintf(
-			"%s not destroyed while the Stack is suspended; take spec.suspend away to destroy them", countedAre(len(snapshot.Rows), "resource")))
+			"%s not destroyed while the Stack is suspended; take spec.suspend away to destroy them", resourcesAre(len(snapshot.Rows))))
 	}
 	return r.destroy(ctx, sc, current, snapshot)
 }
@@ -73,7 +73,7 @@ func (r *Reconciler) orphan(ctx context.Context, sc *scope, snapshot *state.Snap
 	count := len(snapshot.Rows) + len(snapshot.Pending)
 	o := r.finalize(ctx, sc, snapshot.Serial, state.EndedOrphaned, notice.Warning(v1alpha1.EventOrphaned, "Delete", clip.Message(fmt.Sprintf(
 		"%s managed by nobody from now on, as spec.deletion.policy Orphan says; recorded as partition %s: %s",
-		countedAre(count, "resource"), sc.partition(), listedNames(slices.Collect(maps.Keys(snapshot.Rows)))))))
+		resourcesAre(count), sc.partition(), listedNames(slices.Collect(maps.Keys(snapshot.Rows)))))))
 	if o.label == labelOrphaned {
 		r.Metrics.Orphaned.Add(float64(count))
 	}
@@ -195,10 +195,10 @@ func (r *Reconciler) removeFinalizer(ctx context.Context, sc *scope, why state.E
 	return outcome{label: label, kept: true, gone: true}
 }
 
-// countedAre is counted with its verb.
-func countedAre(n int, noun string) string {
+// resourcesAre counts resources, with the verb.
+func resourcesAre(n int) string {
 	if n == 1 {
-		return counted(n, noun) + " is"
+		return "1 resource is"
 	}
-	return counted(n, noun) + " are"
+	return counted(n, "resource") + " are"
 }

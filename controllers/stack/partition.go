@@ -48,7 +48,7 @@ func (r *Reconciler) bind(ctx context.Context, sc *scope) error {
 	if readopted {
 		ctrl.LoggerFrom(ctx).Info("adopted an orphaned partition", "partition", p.ID, "resources", p.Resources)
 		r.emit(sc.stack, notice.Normal(v1alpha1.EventReadopted, "Adopt", fmt.Sprintf(
-			"%s managed again: partition %s, which an earlier Stack of this name orphaned", countedAre(p.Resources, "resource"), p.ID)))
+			"%s managed again: partition %s, which an earlier Stack of this name orphaned", resourcesAre(p.Resources), p.ID)))
 	}
 	return nil
 }

@@ -83,7 +83,7 @@ func leftBehind(recorded *state.Snapshot, found *apply.Drift, err error) string 
 		if len(p.ids) == 0 {
 			continue
 		}
-		part := fmt.Sprintf("%s %s: %s", countedAre(len(p.ids), "resource"), p.what, listedNames(p.ids))
+		part := fmt.Sprintf("%s %s: %s", resourcesAre(len(p.ids)), p.what, listedNames(p.ids))
 		if len(p.differ) > 0 {
 			part += ", of which not as recorded: " + listedNames(p.differ)
 		}
