@@ -4,6 +4,19 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
+// StackProgress says how far a run has come.
+type StackProgress struct {
+	// Done counts the changes that are finished.
+	Done int64 `json:"done"`
+	// Total counts the changes of the plan.
+	Total int64 `json:"total"`
+	// Running names up to five resources that are being worked on, the longest running first.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=5
+	Running []string `json:"running,omitempty"`
+}
+
 // WaitingFor is something that blocks progress.
 type WaitingFor struct {
 	// Kind is Approval, Lock, Memory, RunSlot or Run.

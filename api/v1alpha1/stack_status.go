@@ -73,6 +73,10 @@ type StackStatus struct {
 	// +optional
 	Lock *StackLock `json:"lock,omitempty"`
 
+	// Run is present while a run goes on. It is updated at most every five seconds.
+	// +optional
+	Run *StackProgress `json:"run,omitempty"`
+
 	// History lists the runs that have ended, the latest first, up to spec.history.limit.
 	// +optional
 	// +listType=atomic

@@ -132,7 +132,7 @@ func (r *Reconciler) runDestroy(ctx context.Context, n *run, limit int64, destro
 	working, done := r.working(ctx, n)
 	defer done()
 	result, err := r.Engine.Destroy(state.LimitLoad(working, limit), engine.DestroyRequest{
-		Place: r.placeOf(n), Owner: r.ownerOf(sc), Events: n.log.Add,
+		Place: r.placeOf(n), Owner: r.ownerOf(sc), Events: n.observe,
 		Plan: pl.takePlan(), Expect: record.ChangesetDigest, Gate: n.gate(r), Parallelism: parallelism(&sc.stack.Spec),
 	})
 	r.recordResult(ctx, n, result, err)

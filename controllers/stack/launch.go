@@ -46,6 +46,7 @@ func (r *Reconciler) launch(ctx context.Context, n *run) bool {
 	sc := n.scope
 	return r.runner.Go(ctrl.LoggerFrom(ctx), sc.key(), n, func(ctx context.Context) (ctrl.Result, error) {
 		defer sc.room.leave()
+		defer r.showProgress(ctx, n)()
 		return r.finish(ctx, sc, n.execute(ctx))
 	})
 }
@@ -59,6 +60,7 @@ func (r *Reconciler) attend(ctx context.Context, sc *scope) (ctrl.Result, error)
 		r.stopRun(sc.key(), uid)
 		return ctrl.Result{}, nil
 	}
+	r.reportMalformedApproval(sc)
 	r.handleRequests(ctx, sc)
 	epoch := n.epoch.Load()
 	err := r.amend(ctx, sc.stack, func(status *v1alpha1.StackStatus) {

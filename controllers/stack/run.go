@@ -50,7 +50,7 @@ func (r *Reconciler) runApply(ctx context.Context, run *run, limit int64) outcom
 	result, err := r.Engine.Apply(state.LimitLoad(working, limit), engine.ApplyRequest{
 		Compilation: pl.compilation, Place: r.placeOf(run),
 		Owner: r.ownerOf(sc), OnFailure: onFailure(sc.stack), Plan: pl.takePlan(), Expect: record.ChangesetDigest, Gate: run.gate(r),
-		Parallelism: parallelism(&sc.stack.Spec), Retain: sc.room.retain, Events: run.log.Add,
+		Parallelism: parallelism(&sc.stack.Spec), Retain: sc.room.retain, Events: run.observe,
 	})
 	r.recordResult(ctx, run, result, err)
 	if err != nil {
@@ -71,6 +71,7 @@ type run struct {
 	verdict   verdict
 	operation string
 	execute   func(context.Context) outcome
+	progress  progress
 	lock      *runLock
 	log       *runlog.Log
 	epoch     atomic.Int64 // of the lock; 0 until it is taken
@@ -102,6 +103,12 @@ func (r *Reconciler) begin(sc *scope, pl *planned, record *state.PlanRecord, v v
 		},
 	}
 	return n
+}
+
+// observe receives the events of the run from the engine.
+func (n *run) observe(e apply.Event) {
+	n.progress.observe(e)
+	n.log.Add(e)
 }
 
 // placeOf is the state that a run works on. Its store accepts writes only while the run's
@@ -138,7 +145,7 @@ func (r *Reconciler) announce(ctx context.Context, n *run, fence model.Fence) {
 	found.request = "" // answered at the end
 	next := func(was v1alpha1.StackStatus) v1alpha1.StackStatus {
 		status := settle(was, sc.stack, found, o, r.Now())
-		status.Lock = lock
+		status.Lock, status.Run = lock, n.progress.status(n.record.Summary)
 		return status
 	}
 	stillValid := func(live *v1alpha1.Stack) bool {

@@ -76,7 +76,7 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 		next.Plan = nil
 	}
 	if f.unlocked {
-		next.Lock = nil
+		next.Lock, next.Run = nil, nil
 		retractProgress(&next, "the run ended without a result; what is left is planned when the Stack is resumed")
 	}
 	if f.suspended {
@@ -86,7 +86,7 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 	if o.kept {
 		return next
 	}
-	next.Lock = nil
+	next.Lock, next.Run = nil, nil
 	next.ObservedGeneration = max(next.ObservedGeneration, stack.Generation) // never moves back (AP-35)
 	if stack.Spec.Suspend {
 		o.abnormal = append(slices.Clip(o.abnormal), suspension())

@@ -699,6 +699,30 @@ spec:
                 x-kubernetes-list-map-keys:
                 - kind
                 x-kubernetes-list-type: map
+              run:
+                description: Run is present while a run goes on. It is updated at
+                  most every five seconds.
+                properties:
+                  done:
+                    description: Done counts the changes that are finished.
+                    format: int64
+                    type: integer
+                  running:
+                    description: Running names up to five resources that are being
+                      worked on, the longest running first.
+                    items:
+                      type: string
+                    maxItems: 5
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  total:
+                    description: Total counts the changes of the plan.
+                    format: int64
+                    type: integer
+                required:
+                - done
+                - total
+                type: object
               state:
                 description: State is about the recorded resources.
                 properties:
