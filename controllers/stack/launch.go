@@ -2,6 +2,8 @@ package stack
 
 import (
 	"context"
+	"fmt"
+	"runtime/debug"
 	"strconv"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,6 +16,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/request"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
 // DefaultRunSlots is how many runs go on at once unless the Config says otherwise.
@@ -47,8 +50,25 @@ func (r *Reconciler) launch(ctx context.Context, n *run) bool {
 	return r.runner.Go(ctrl.LoggerFrom(ctx), sc.key(), n, func(ctx context.Context) (ctrl.Result, error) {
 		defer sc.room.leave()
 		defer r.showProgress(ctx, n)()
-		return r.finish(ctx, sc, n.execute(ctx))
+		return r.finish(ctx, sc, n.executeRecovering(ctx))
 	})
+}
+
+// executeRecovering turns a panic into a failure that status shows and that backs off. The lock
+// would otherwise be renewed for ever. It is left to expire, because calls may still be in flight.
+func (n *run) executeRecovering(ctx context.Context) (o outcome) {
+	defer func() {
+		p := recover()
+		if p == nil {
+			return
+		}
+		n.lock.abandon()
+		n.log.Stop()
+		ctrl.LoggerFrom(ctx).Error(nil, "a run panicked", "panic", n.scope.session.Scrub(fmt.Sprint(p)), "stacktrace", string(debug.Stack()))
+		o = refused(model.Errorf(model.AtlantideError, model.ClassUnknown,
+			"the run hit an internal error, which is in the operator's log; what is left is planned again when its lock expires"), stageRun)
+	}()
+	return n.execute(ctx)
 }
 
 // attend is the reconcile of a Stack whose run is going on. It handles requests and shows what

@@ -14,6 +14,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
@@ -171,4 +172,28 @@ func TestChangesAreSeenDuringARun(t *testing.T) {
 	l.waitsFor(s, v1alpha1.WaitRun, v1alpha1.WaitReasonDeleted)
 	slow.clock.Step(time.Hour)
 	l.gone(s)
+}
+
+// panicking panics at the end of its first run, while the lock is still held.
+type panicking struct {
+	Engine
+	done atomic.Bool
+}
+
+func (p *panicking) Apply(ctx context.Context, request engine.ApplyRequest) (*engine.Result, error) {
+	result, err := p.Engine.Apply(ctx, request)
+	if !p.done.Swap(true) {
+		panic("a bug")
+	}
+	return result, err
+}
+
+func TestPanicInARunGivesUpItsLock(t *testing.T) {
+	t.Parallel()
+	l := newLand(t)
+	l.operate(func(s *settings) { s.engine = func(e Engine) Engine { return &panicking{Engine: e} } })
+	s := l.applied(l.create(l.stackOf("s", variantA())))
+	l.eventually(func(g gomega.Gomega) {
+		g.Expect(l.events(s, v1alpha1.ReasonApplyHalted)).To(gomega.ConsistOf(gomega.ContainSubstring("internal error")))
+	})
 }

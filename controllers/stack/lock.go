@@ -45,6 +45,14 @@ func (l *runLock) close(ctx context.Context) error {
 	return handle.Release(detached(ctx))
 }
 
+// abandon stops renewing the lock, if it is held, and leaves it to expire.
+func (l *runLock) abandon() {
+	if l.handle != nil {
+		l.abandoned = true
+		l.handle.Abandon()
+	}
+}
+
 // keptHandle is the engine's view of a runLock.
 type keptHandle struct {
 	lease.Handle
@@ -69,10 +77,7 @@ func tookOver(handle lease.Handle) string {
 // Release leaves the lock to close.
 func (keptHandle) Release(context.Context) error { return nil }
 
-func (h keptHandle) Abandon() {
-	h.lock.abandoned = true
-	h.Handle.Abandon()
-}
+func (h keptHandle) Abandon() { h.lock.abandon() }
 
 // recordTimeout bounds what is still written when the operator stops.
 const recordTimeout = 20 * time.Second

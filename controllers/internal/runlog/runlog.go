@@ -74,7 +74,7 @@ func (l *Log) Add(e apply.Event) {
 // text scrubs first: a secret that was escaped or cut might not be recognised.
 func (l *Log) text(s string) string { return clip.To(safetext.Line(l.Scrub(s)), maxText) }
 
-// Start writes the run and its events in the background, until Finish or the end of ctx.
+// Start writes the run and its events in the background, until Stop, Finish or the end of ctx.
 func (l *Log) Start(ctx context.Context, fence model.Fence, start state.RunStart) {
 	l.fence, l.start, l.stop = fence, start, make(chan struct{})
 	l.writer.Go(func() {
@@ -94,10 +94,18 @@ func (l *Log) Start(ctx context.Context, fence model.Fence, start state.RunStart
 	})
 }
 
+// Stop ends the background writes, if there are any. Without Finish the run will count as lost.
+func (l *Log) Stop() {
+	if l.stop != nil {
+		close(l.stop)
+		l.writer.Wait()
+		l.stop = nil
+	}
+}
+
 // Finish writes what is left and how the run ended. It is called before the lock is released.
 func (l *Log) Finish(ctx context.Context, end state.RunEnd) error {
-	close(l.stop)
-	l.writer.Wait()
+	l.Stop()
 	if err := l.flush(ctx); err != nil {
 		return err
 	}
