@@ -27,13 +27,12 @@ func (r *Reconciler) logStart(ctx context.Context, n *run) {
 const logTimeout = recordTimeout / 4
 
 // logEnd ends the log and reads status.history from it, which so includes runs that could write no
-// status. A failure changes nothing for the Stack: the next run shows this one as Lost.
+// status. A failure changes nothing for the Stack: at worst the next run shows this one as Lost.
 func (r *Reconciler) logEnd(ctx context.Context, n *run, runErr error) {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
 	if err := n.log.Finish(ctx, n.end(runErr, r.Now())); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot write the log of a run")
-		return
 	}
 	runs, err := r.Store.LatestRuns(ctx, n.scope.partition(), historyLimit(&n.scope.stack.Spec))
 	if err != nil {
@@ -73,7 +72,7 @@ func runCause(status *v1alpha1.StackStatus, head state.Head) string {
 func pastRuns(runs []state.Run) (past []v1alpha1.PastRun) {
 	for i := range runs {
 		r := &runs[i]
-		if r.Outcome == "" { // a successor that is still running
+		if r.Outcome == "" { // still running, or its end could not be written
 			continue
 		}
 		p := v1alpha1.PastRun{

@@ -4,6 +4,7 @@ package runlog
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -106,13 +107,11 @@ func (l *Log) Stop() {
 // Finish writes what is left and how the run ended. It is called before the lock is released.
 func (l *Log) Finish(ctx context.Context, end state.RunEnd) error {
 	l.Stop()
-	if err := l.flush(ctx); err != nil {
-		return err
-	}
+	flushErr := l.flush(ctx) // missing events must not make the run a lost one
 	l.mu.Lock()
-	end.Error, end.DroppedEvents = l.text(end.Error), l.dropped
+	end.Error, end.DroppedEvents = l.text(end.Error), l.dropped+len(l.events)-l.written
 	l.mu.Unlock()
-	return l.Store.FinishRun(ctx, l.Partition, l.fence.Epoch, end)
+	return errors.Join(flushErr, l.Store.FinishRun(ctx, l.Partition, l.fence.Epoch, end))
 }
 
 func (l *Log) flush(ctx context.Context) error {

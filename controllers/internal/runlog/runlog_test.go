@@ -68,3 +68,14 @@ func TestLog(t *testing.T) {
 		})
 	}
 }
+
+func TestEndIsRecordedWithoutTheEvents(t *testing.T) {
+	s := &store{failures: 100}
+	l := &Log{Store: s, Scrub: strings.Clone}
+	l.Add(apply.Event{Phase: "node_start", NodeID: "n"})
+	l.Start(t.Context(), model.Fence{}, state.RunStart{})
+	err := l.Finish(t.Context(), state.RunEnd{Outcome: state.RunSucceeded})
+	if err == nil || s.end.Outcome != state.RunSucceeded || s.end.DroppedEvents != 1 {
+		t.Errorf("%+v, %v", s.end, err)
+	}
+}
