@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -177,11 +178,19 @@ func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why 
 }
 
 func (r *Reconciler) removeFinalizer(ctx context.Context, sc *scope, why state.Ending, event *notice.Notice) outcome {
-	before := sc.stack.DeepCopy()
-	controllerutil.RemoveFinalizer(sc.stack, v1alpha1.Finalizer)
-	err := r.Client.Patch(ctx, sc.stack, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+	remove := func(from *v1alpha1.Stack) error {
+		next := from.DeepCopy()
+		controllerutil.RemoveFinalizer(next, v1alpha1.Finalizer)
+		return r.Client.Patch(ctx, next, client.MergeFromWithOptions(from, client.MergeFromWithOptimisticLock{}))
+	}
+	err := remove(sc.stack)
+	if apierrors.IsConflict(err) && sc.ran { // progress reports have moved the resourceVersion
+		live := &v1alpha1.Stack{}
+		if err = r.Live.Get(ctx, sc.key(), live); err == nil && live.UID == sc.stack.UID {
+			err = remove(live)
+		}
+	}
 	if client.IgnoreNotFound(err) != nil {
-		*sc.stack = *before
 		return notWritten(err, stageDestroy)
 	}
 	label, note := labelDestroyed, "no resource was recorded"

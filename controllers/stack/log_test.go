@@ -1,6 +1,7 @@
 package stack
 
 import (
+	"context"
 	"sync/atomic"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/engine"
 )
 
 func TestFailuresAndDeletionsAreLogged(t *testing.T) {
@@ -42,4 +44,36 @@ func TestRecoveryIsAnnounced(t *testing.T) {
 	l.eventually(func(g gomega.Gomega) {
 		g.Expect(l.events(s, v1alpha1.ReasonApplied)).To(gomega.ContainElement("1 resource as declared"))
 	})
+}
+
+// lingering keeps a destroy from ending until it is released.
+type lingering struct {
+	Engine
+	release chan struct{}
+}
+
+func (e lingering) Destroy(ctx context.Context, request engine.DestroyRequest) (*engine.Result, error) {
+	result, err := e.Engine.Destroy(ctx, request)
+	select {
+	case <-e.release:
+	case <-ctx.Done():
+	}
+	return result, err
+}
+
+func TestDestroyThatReportedProgressIsLogged(t *testing.T) {
+	t.Parallel()
+	l := newLand(t)
+	log, release := gbytes.NewBuffer(), make(chan struct{})
+	l.operate(func(s *settings) {
+		s.log = func(*reconcile.Request) logr.Logger { return zap.New(zap.WriteTo(log)) }
+		s.engine = func(e Engine) Engine { return lingering{e, release} }
+	})
+	s := l.applied(l.create(l.stackOf("s", variantA(), destroyed)))
+	l.Expect(l.client.Delete(t.Context(), s)).To(gomega.Succeed())
+	l.eventually(func(g gomega.Gomega) {
+		g.Expect(l.read(s).Status.Run).To(gomega.Equal(&v1alpha1.StackProgress{Done: 2, Total: 2}))
+	})
+	close(release)
+	l.Eventually(log, patience).Should(gbytes.Say(`"deleted".*destroyed 2 resources`))
 }
