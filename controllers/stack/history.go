@@ -7,6 +7,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -93,6 +94,22 @@ func nextHistory(history, found []v1alpha1.PastRun, spec *v1alpha1.StackSpec) []
 		history = found
 	}
 	return history[:min(len(history), historyLimit(spec))]
+}
+
+// maxStatusPatch is the 8 KiB of operator.md 1.10, less room for the resourceVersion.
+const maxStatusPatch = 8<<10 - 64
+
+// fitHistory drops the oldest runs until the status write fits its budget: a merge patch carries
+// the whole list. They stay in the store, from which the next run reads them again.
+func fitHistory(was, next *v1alpha1.StackStatus) {
+	from := client.MergeFrom(&v1alpha1.Stack{Status: *was})
+	for len(next.History) > 1 {
+		patch, err := from.Data(&v1alpha1.Stack{Status: *next})
+		if err != nil || len(patch) <= maxStatusPatch {
+			return
+		}
+		next.History = next.History[:len(next.History)-1]
+	}
 }
 
 func historyLimit(spec *v1alpha1.StackSpec) int {

@@ -2,6 +2,8 @@ package stack
 
 import (
 	"encoding/json"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -9,6 +11,7 @@ import (
 	"github.com/onsi/gomega"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
@@ -60,6 +63,31 @@ func TestRunCause(t *testing.T) {
 	} {
 		if got := runCause(c.status, state.Head{Revision: c.revision, ArtifactDigest: c.artifact}); got != c.want {
 			t.Errorf("%s: %s, want %s", c.reason, got, c.want)
+		}
+	}
+}
+
+func TestHistoryFitsTheStatusWrite(t *testing.T) {
+	stack := stackAt(1)
+	stack.Spec.History = &v1alpha1.StackHistory{Limit: new(int32(15))}
+	found := findings{history: pastRuns(slices.Repeat([]state.Run{{
+		RunStart: state.RunStart{
+			StartedAt: noon, PlanDigest: digestA, ArtifactDigest: digestB, Revision: digestB, Cause: v1alpha1.CauseSource, Summary: "+20000 ~0 ±0 -0",
+		},
+		RunEnd: state.RunEnd{FinishedAt: noon, Outcome: state.RunSucceeded},
+	}}, 15))}
+	long := strings.Repeat("x", 2000)
+	for _, c := range []struct {
+		reason  string
+		outcome outcome
+		atLeast int
+	}{
+		{"a success shows all", steady(1, nil), 15},
+		{"a long failure takes the room of the oldest", refused(&model.Error{Kind: model.ProviderError, Message: long, NodeID: long}, stageRun), v1alpha1.DefaultHistoryLimit},
+	} {
+		next := settle(v1alpha1.StackStatus{}, stack, found, c.outcome, noon)
+		if text, err := json.Marshal(next); err != nil || len(text) > 8<<10 || len(next.History) < c.atLeast {
+			t.Errorf("%s: %d runs in %d bytes, %v", c.reason, len(next.History), len(text), err)
 		}
 	}
 }

@@ -95,6 +95,9 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 	next.Failure = retry.Count(next.Failure, o.failed, o.again, o.delay, now)
 	o.waitsFor.Reason = cmp.Or(o.waitsFor.Reason, o.reason)
 	next.WaitingFor = waitingFor(next.WaitingFor, o.waitsFor, now)
+	if f.history != nil {
+		fitHistory(&was, &next)
+	}
 	return next
 }
 
