@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -99,13 +100,15 @@ func elsewhereText(found *state.ElsewhereError) string {
 		counted(resources, "resource"), listed(ids), refusal, v1alpha1.AnnotationPurge, strings.Join(ids[:min(len(ids), 8)], ","))
 }
 
+const heartbeatPeriod = 30 * time.Second
+
 // KeepBeating records the installation's heartbeat until ctx ends. It is the only periodic write of
-// an idle operator.
+// an idle operator. One is valid for two ttl (operator.md 1.16), but never expires before the next.
 func (r *Reconciler) KeepBeating(ctx context.Context) error {
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		if err := r.Store.Heartbeat(ctx); err != nil && ctx.Err() == nil {
+		if err := r.Store.Heartbeat(ctx, 2*max(r.LeaseTTL, heartbeatPeriod)); err != nil && ctx.Err() == nil {
 			ctrl.LoggerFrom(ctx).Info("the heartbeat was not recorded; it is tried again", "error", err.Error())
 		}
-	}, state.HeartbeatPeriod)
+	}, heartbeatPeriod)
 	return nil
 }

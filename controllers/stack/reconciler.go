@@ -66,6 +66,9 @@ type Reconciler struct {
 	Leases Leases
 	Views  *planview.Publisher
 
+	// LeaseTTL is how long a lock lasts without a renewal.
+	LeaseTTL time.Duration
+
 	Secrets Secrets
 
 	Folders Folders // nil = there are none

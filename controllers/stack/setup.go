@@ -1,6 +1,7 @@
 package stack
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -91,7 +92,7 @@ func Setup(mgr ctrl.Manager, c Config) (*Reconciler, error) {
 	}
 	r := New(Reconciler{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Events: mgr.GetEventRecorder(reporter),
-		Installation: c.Installation, Engine: c.Engine, Store: c.State, Leases: leases,
+		Installation: c.Installation, Engine: c.Engine, Store: c.State, Leases: leases, LeaseTTL: cmp.Or(c.Locks.TTL, lease.DefaultTTL),
 		Views:   &planview.Publisher{Client: mgr.GetClient(), Live: mgr.GetAPIReader()},
 		Secrets: sessions, RunSlots: c.RunSlots, Clock: c.Clock,
 		Folders: c.Folders, Retention: c.Retention, RunRetention: c.RunRetention,

@@ -18,17 +18,10 @@ type Owners interface {
 	//   - else adopts the one that was orphaned last, which moves its serial,
 	//   - else makes one: with the id preferred if that is an unused UUID, else with a random id.
 	Bind(ctx context.Context, owner Owner, preferred string) (p *Partition, readopted bool, err error)
-	// Heartbeat records that the installation is running. Settings.Observe is not told of it, so
-	// that the writes of an idle operator count as zero.
-	Heartbeat(ctx context.Context) error
+	// Heartbeat records that the installation is running, and is silent after validFor without
+	// another. Settings.Observe is not told of it, so that the writes of an idle operator count as zero.
+	Heartbeat(ctx context.Context, validFor time.Duration) error
 }
-
-// An installation calls Heartbeat every HeartbeatPeriod, and is silent once it has not for
-// SilentAfter, which is twice the default ttl of a Lease.
-const (
-	HeartbeatPeriod = 30 * time.Second
-	SilentAfter     = 2 * time.Minute
-)
 
 // Owner is a Stack.
 type Owner struct{ Namespace, Name, UID string }

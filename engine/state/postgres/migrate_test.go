@@ -144,7 +144,7 @@ func TestNewerSchema(t *testing.T) {
 		"EnsureInstallationID":  func() error { _, err := running.EnsureInstallationID(ctx, partition, first, partition); return err },
 		"Bind":                  func() error { _, _, err := running.Bind(ctx, state.Owner{Name: "new", UID: "u"}, ""); return err },
 		"BeginPurge":            func() error { _, err := running.BeginPurge(ctx, partition, 1); return err },
-		"Heartbeat":             func() error { return running.Heartbeat(ctx) },
+		"Heartbeat":             func() error { return running.Heartbeat(ctx, time.Minute) },
 		"BeginRun":              func() error { return running.BeginRun(ctx, partition, first, state.RunStart{}) },
 		"AppendRunEvents":       func() error { return running.AppendRunEvents(ctx, partition, first.Epoch, []state.RunEvent{{Seq: 1}}) },
 		"FinishRun":             func() error { return running.FinishRun(ctx, partition, first.Epoch, state.RunEnd{}) },

@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -67,10 +68,10 @@ const (
 
 func (s *Store) refuseElsewhere(ctx context.Context, tx pgx.Tx, owner state.Owner) error {
 	rows, err := tx.Query(asQuery(ctx), `select `+partitionColumns+`,
-		  not exists (select from heartbeats h where h.installation = p.installation and h.seen_at > now() - make_interval(secs => $4))
+		  not exists (select from heartbeats h where h.installation = p.installation and h.seen_at > now() - h.valid_for)
 		from partitions p where p.namespace = $2 and p.name = $3 and (p.deleted_at is null
 		  or (p.ended_by = 'vanished' or p.ended_by = 'orphaned' and p.installation <> $1) and `+countResources+` > 0)
-		order by p.created_at, p.id limit 100`, s.options.Installation, owner.Namespace, owner.Name, state.SilentAfter.Seconds())
+		order by p.created_at, p.id limit 100`, s.options.Installation, owner.Namespace, owner.Name)
 	if err != nil {
 		return err
 	}
@@ -114,11 +115,12 @@ func (s *Store) ownPartition(row pgx.Row) (*state.Partition, error) {
 }
 
 // Heartbeat implements state.Owners. The time is the server's, as is the one it is compared with.
-func (s *Store) Heartbeat(ctx context.Context) error {
+func (s *Store) Heartbeat(ctx context.Context, validFor time.Duration) error {
 	return s.do(ctx, "record the installation's heartbeat", again(func(ctx context.Context) error {
-		tag, err := s.pool.Exec(ctx, `insert into heartbeats (installation, seen_at)
-			select $1, now() where not exists (select from schema_migrations where version > $2)
-			on conflict (installation) do update set seen_at = excluded.seen_at`, s.options.Installation, supportedVersion)
+		tag, err := s.pool.Exec(ctx, `insert into heartbeats (installation, seen_at, valid_for)
+			select $1, now(), make_interval(secs => $3) where not exists (select from schema_migrations where version > $2)
+			on conflict (installation) do update set seen_at = excluded.seen_at, valid_for = excluded.valid_for`,
+			s.options.Installation, supportedVersion, validFor.Seconds())
 		if err != nil || tag.RowsAffected() == 1 {
 			return err
 		}

@@ -39,7 +39,7 @@ func TestHeartbeatGrowsOld(t *testing.T) {
 		t.Fatal(err)
 	}
 	exec(t, s, "insert into partitions (id, installation, namespace, name) values (gen_random_uuid(), 'other', 'a', 'web')")
-	exec(t, s, "insert into heartbeats values ('other', now() - make_interval(secs => $1))", state.SilentAfter.Seconds())
+	exec(t, s, "insert into heartbeats values ('other', now() - interval '1 minute', '1 minute')")
 	_, _, err := s.Bind(t.Context(), state.Owner{Namespace: "a", Name: "web", UID: "u"}, "")
 	if found, ok := errors.AsType[*state.ElsewhereError](err); !ok || !found.Foreign[0].Silent {
 		t.Errorf("%+v, %v", found, err)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -154,12 +155,21 @@ func testHeartbeat(t testing.TB, fresh NewDatabase) {
 	open, owner := fresh(t), newOwner()
 	ours, theirs := open(installation), open("other")
 	FilledPartition(t, theirs, owner.Namespace, owner.Name, 1)
-	for _, beating := range []state.OperatorStore{ours, theirs, theirs} {
-		wantKind(t, "a heartbeat", beating.Heartbeat(t.Context()), "")
+	for _, c := range []struct {
+		reason   string
+		beating  state.OperatorStore
+		validFor time.Duration
+		silent   bool
+	}{
+		{"ours says nothing about them", ours, time.Hour, true},
+		{"theirs is valid", theirs, time.Hour, false},
+		{"their latest has expired", theirs, 0, true},
+	} {
+		wantKind(t, "a heartbeat", c.beating.Heartbeat(t.Context(), c.validFor), "")
 		_, _, err := ours.Bind(t.Context(), owner, "")
 		found, ok := errors.AsType[*state.ElsewhereError](err)
-		if !ok || found.Foreign[0].Installation != "other" || found.Foreign[0].Silent == (beating == theirs) {
-			t.Errorf("%#v, %v", found, err)
+		if !ok || found.Foreign[0].Installation != "other" || found.Foreign[0].Silent != c.silent {
+			t.Errorf("%s: %#v, %v", c.reason, found, err)
 		}
 	}
 }
