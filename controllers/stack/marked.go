@@ -8,6 +8,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/engine"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
@@ -31,10 +32,8 @@ func (r *Reconciler) stillSteady(ctx context.Context, sc *scope) (outcome, bool)
 	if len(sc.warnings) > 0 || artifactOf(sc.fingerprint.Head) != *sc.stack.Status.Artifact {
 		return outcome{}, false
 	}
-	owner := r.ownerOf(sc)
-	owner.Partition = shownPartition(sc.stack)
 	serial, unchanged, err := r.Engine.Unchanged(ctx, engine.UnchangedRequest{
-		Compilation: c, Partition: owner.Partition, Store: r.Store, Owner: owner,
+		Compilation: c, Partition: shownPartition(sc.stack), Store: r.Store, Owner: r.markOwner(sc),
 	})
 	if err != nil || !unchanged || serial != sc.stack.Status.State.Serial {
 		return outcome{}, false
@@ -56,7 +55,15 @@ func (sc *scope) saidSteady() bool {
 // mark leaves for the next process what a plan with nothing to do found out. Without it that
 // one plans once more.
 func (r *Reconciler) mark(ctx context.Context, sc *scope, p *plan.Plan) {
-	if err := r.Engine.Remember(ctx, sc.partition(), r.Store, r.ownerOf(sc), p); err != nil {
+	if err := r.Engine.Remember(ctx, sc.partition(), r.Store, r.markOwner(sc), p); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot mark what is recorded as applied")
 	}
+}
+
+// markOwner ties a mark to the Stack's UID in place of the partition, on which it lies anyway: a
+// status that was copied to another object must not find it.
+func (r *Reconciler) markOwner(sc *scope) model.Owner {
+	owner := r.ownerOf(sc)
+	owner.Partition = string(sc.stack.UID)
+	return owner
 }

@@ -122,3 +122,17 @@ func TestSaidSteady(t *testing.T) {
 func setReady(sc *scope, status metav1.ConditionStatus, reason string) {
 	meta.SetStatusCondition(&sc.stack.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionReady, Status: status, Reason: reason})
 }
+
+// A Stack that a backup tool restores with its status is another object, and owns nothing yet.
+func TestRestoredStatusIsNotSteady(t *testing.T) {
+	t.Parallel()
+	l := newLand(t)
+	o := l.operate()
+	first := l.steady(o, l.create(l.stackOf("own", variantA())))
+	o.stop()
+	l.remove(l.edit(first, func(s *v1alpha1.Stack) { s.Finalizers = nil }))
+	restored := l.create(l.stackOf("own", variantA()))
+	l.rewriteStatus(restored, func(s *v1alpha1.StackStatus) { *s = first.Status })
+	l.operate()
+	l.settled(restored, metav1.ConditionFalse, v1alpha1.ReasonStateElsewhere)
+}
