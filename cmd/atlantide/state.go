@@ -40,7 +40,7 @@ func (o *stateOpener) openState(ctx context.Context, flags *stateFlags, asJSON b
 	if err != nil {
 		return nil, err
 	}
-	at, err := o.target(ctx, p, flags, o.told(asJSON))
+	at, err := o.uncheckedTarget(ctx, p, flags, o.told(asJSON))
 	if err != nil {
 		return nil, err
 	}

@@ -38,7 +38,7 @@ func checkState(ctx context.Context, a *app, probe bool) error {
 		return err
 	}
 	// Not openState, which reads the store: one that cannot be read is a finding here.
-	at, err := a.states.target(ctx, p, &stateFlags{}, a.out)
+	at, err := a.states.uncheckedTarget(ctx, p, &stateFlags{}, a.out)
 	if err != nil {
 		return err
 	}

@@ -49,7 +49,8 @@ func (t *target) refuseOperatorState(ctx context.Context, stacks []state.Partiti
 		return err
 	}
 	return t.refuseWithStacks("is the database of an operator", stacks,
-		"`state list`, `show` and `backup` read one Stack with --stack NAMESPACE/NAME; only the operator changes its state")
+		"`state list`, `show` and `backup` read one Stack with --stack NAMESPACE/NAME; only the operator changes its state. "+
+			"For a state of your own, set another schema under [state]")
 }
 
 func (t *target) refuseWithStacks(problem string, stacks []state.Partition, hint string) error {

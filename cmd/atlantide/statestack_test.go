@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -47,6 +48,16 @@ func TestStateOfAnOperator(t *testing.T) {
 		stdout, stderr, code := atlantide(t.Context(), strings.Fields("state "+c.command)...)
 		if code != c.code || !strings.Contains(stdout+stderr, c.says) {
 			t.Errorf("%s: exit code %d:\n%s%s", c.reason, code, stdout, stderr)
+		}
+	}
+	if err := os.RemoveAll(".atlantis/components"); err != nil { // the desk's are broken on purpose
+		t.Fatal(err)
+	}
+	write(t, "own.py", "from atlantide.providers.local import Null\nNull('n')\n")
+	for _, command := range []string{"plan own.py", "plan own.py --json", "apply own.py -y", "destroy -y", "refresh", "output"} {
+		stdout, stderr, code := atlantide(t.Context(), strings.Fields(command)...)
+		if code != exitError || !strings.Contains(stdout+stderr, listed) {
+			t.Errorf("%s takes it for an empty state: exit code %d:\n%s%s", command, code, stdout, stderr)
 		}
 	}
 	if err := operator.CheckFence(t.Context(), web, running); err != nil {

@@ -81,9 +81,24 @@ type stateOpener struct {
 	log      *logger
 }
 
-// target opens the state of the project. Nothing is read or made yet. warned is where a
-// warning goes.
+// target opens the state of the project, and refuses the database of an operator: against what
+// looks like an empty state, a run would make every resource a second time.
 func (o *stateOpener) target(ctx context.Context, p *project.Project, flags *stateFlags, warned screen) (*target, error) {
+	t, err := o.uncheckedTarget(ctx, p, flags, warned)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.choosePartition(ctx, ""); err != nil {
+		t.banner(warned)
+		t.close()
+		return nil, err
+	}
+	return t, nil
+}
+
+// uncheckedTarget opens the state of the project. Nothing is read or made yet. warned is where a
+// warning goes.
+func (o *stateOpener) uncheckedTarget(ctx context.Context, p *project.Project, flags *stateFlags, warned screen) (*target, error) {
 	settings, err := p.State(flags.path, os.Getenv)
 	if err != nil {
 		return nil, err
