@@ -18,7 +18,7 @@ type stackGauges struct {
 	list atomic.Pointer[func(*v1alpha1.StackList) error] // nil unless this replica leads
 	now  func() time.Time
 
-	ready, stalled, suspended, pendingSince, lastSuccess, runDuration *prometheus.Desc
+	ready, stalled, suspended, pendingSince, lastSuccess, runDuration, lastDuration *prometheus.Desc
 }
 
 // listTimeout bounds how long a scrape waits for a cache that is not filled yet.
@@ -36,6 +36,7 @@ func newStackGauges(now func() time.Time) *stackGauges {
 		pendingSince: desc("pending_since_timestamp_seconds", "Unix time since which the Stack has waited for an approval."),
 		lastSuccess:  desc("last_success_timestamp_seconds", "Unix time at which the last successful run ended."),
 		runDuration:  desc("run_duration_seconds", "Time that the run under way has taken so far."),
+		lastDuration: desc("last_run_duration_seconds", "Time that the last finished run took, whatever its outcome."),
 	}
 }
 
@@ -53,7 +54,7 @@ func (g *stackGauges) export(ctx context.Context, cache client.Reader) {
 
 // Describe implements prometheus.Collector.
 func (g *stackGauges) Describe(ch chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{g.ready, g.stalled, g.suspended, g.pendingSince, g.lastSuccess, g.runDuration} {
+	for _, desc := range []*prometheus.Desc{g.ready, g.stalled, g.suspended, g.pendingSince, g.lastSuccess, g.runDuration, g.lastDuration} {
 		ch <- desc
 	}
 }
@@ -92,6 +93,12 @@ func (g *stackGauges) valuesOf(status *v1alpha1.StackStatus) map[*prometheus.Des
 	}
 	if status.Lock != nil {
 		values[g.runDuration] = g.now().Sub(status.Lock.AcquiredAt.Time).Seconds()
+	}
+	for i := range status.History {
+		if past := &status.History[i]; past.FinishedAt != nil { // a Lost run has no end
+			values[g.lastDuration] = past.FinishedAt.Sub(past.StartedAt.Time).Seconds()
+			break
+		}
 	}
 	return values
 }

@@ -19,6 +19,9 @@ func TestGaugeValues(t *testing.T) {
 	with := func(conditionType string, status metav1.ConditionStatus) v1alpha1.StackStatus {
 		return v1alpha1.StackStatus{Conditions: []metav1.Condition{{Type: conditionType, Status: status, LastTransitionTime: at}}}
 	}
+	took := func(seconds int64) v1alpha1.PastRun {
+		return v1alpha1.PastRun{StartedAt: at, FinishedAt: new(metav1.Unix(at.Unix()+seconds, 0))}
+	}
 	for _, c := range []struct {
 		reason string
 		status v1alpha1.StackStatus
@@ -32,6 +35,8 @@ func TestGaugeValues(t *testing.T) {
 		{"waiting for an approval", with("ApprovalRequired", "True"), values{g.pendingSince: 1000}},
 		{"applied before", v1alpha1.StackStatus{LastApplied: &v1alpha1.StackApplied{Time: at}}, values{g.lastSuccess: 1000}},
 		{"running", v1alpha1.StackStatus{Lock: &v1alpha1.StackLock{AcquiredAt: at}}, values{g.runDuration: 90}},
+		{"the latest run counts", v1alpha1.StackStatus{History: []v1alpha1.PastRun{took(7), took(30)}}, values{g.lastDuration: 7}},
+		{"a lost run is passed over", v1alpha1.StackStatus{History: []v1alpha1.PastRun{{StartedAt: at}, took(30)}}, values{g.lastDuration: 30}},
 	} {
 		want := values{g.ready: 0, g.stalled: 0, g.suspended: 0}
 		maps.Copy(want, c.want)
