@@ -213,3 +213,20 @@ func TestStillTold(t *testing.T) {
 		})
 	}
 }
+
+func TestWaitingNamesARemovedGuard(t *testing.T) {
+	for _, c := range []struct {
+		reason string
+		plan   v1alpha1.StackPlan
+		want   bool
+	}{
+		{"nothing else is destructive", v1alpha1.StackPlan{Destructive: true, Summary: v1alpha1.PlanSummary{StateOnly: 1}}, true},
+		{"a guard is added", v1alpha1.StackPlan{Summary: v1alpha1.PlanSummary{StateOnly: 1}}, false},
+		{"a delete", v1alpha1.StackPlan{Destructive: true, Summary: v1alpha1.PlanSummary{Delete: 1}}, false},
+		{"a replace", v1alpha1.StackPlan{Destructive: true, Summary: v1alpha1.PlanSummary{Replace: 1}}, false},
+	} {
+		if got := waiting(verdictWaiting, &c.plan, "", "").message; strings.Contains(got, "prevent_destroy") != c.want {
+			t.Errorf("%s: %s", c.reason, got)
+		}
+	}
+}

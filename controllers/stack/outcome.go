@@ -316,7 +316,11 @@ func waiting(v verdict, plan *v1alpha1.StackPlan, given, superseded string) outc
 		o.reason = v1alpha1.ReasonPlanDrifted
 		fmt.Fprintf(&b, "the approved plan %s is superseded, its approval is void; ", short(superseded))
 	}
-	fmt.Fprintf(&b, "plan %s waits for approval; approve it with the annotation %s=%s", plan.Text, v1alpha1.AnnotationApprove, plan.Digest)
+	what := plan.Text
+	if plan.Destructive && plan.Summary.Delete+plan.Summary.Replace == 0 { // its counts look harmless
+		what += ", which removes a prevent_destroy guard,"
+	}
+	fmt.Fprintf(&b, "plan %s waits for approval; approve it with the annotation %s=%s", what, v1alpha1.AnnotationApprove, plan.Digest)
 	switch v {
 	case verdictSpent:
 		b.WriteString("; the annotation that is there was used or void before: take it off first")
