@@ -96,7 +96,8 @@ func elsewhereText(found *state.ElsewhereError) string {
 		ids, resources = append(ids, found.Own[i].ID), resources+found.Own[i].Resources
 	}
 	return fmt.Sprintf("a Stack of this name is gone without its finalizer and left a record of %s, partition %s; %s; "+
-		"to forget that record and delete its local files, annotate this Stack with %s=%s; what other providers made stays where it is",
+		"to forget that record and delete its local files, annotate this Stack with %s=%s; what other providers made stays where it is. "+
+		"If the cluster or the database was restored from a backup, do not purge: ask the platform team to hand the record to this Stack",
 		counted(resources, "resource"), listed(ids), refusal, v1alpha1.AnnotationPurge, strings.Join(ids[:min(len(ids), 8)], ","))
 }
 

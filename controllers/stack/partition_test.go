@@ -132,3 +132,8 @@ func TestStateInAnotherInstallation(t *testing.T) {
 	statetest.EndPartition(t, theirs, id, serial, state.EndedDestroyed)
 	l.applied(s)
 }
+
+func TestElsewhereWarnsAgainstPurgingARestoredRecord(t *testing.T) {
+	text := elsewhereText(&state.ElsewhereError{Own: []state.Partition{{ID: "p", Resources: 2}}})
+	gomega.NewWithT(t).Expect(text).To(gomega.ContainSubstring("restored from a backup, do not purge"))
+}
