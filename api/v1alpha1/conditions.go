@@ -110,4 +110,6 @@ const (
 	LabelPartOf      = "app.kubernetes.io/part-of"
 	LabelPartOfValue = "atlantide"
 	LabelStack       = "atlantide.io/stack" // a Stack's name, hashed when longer than 63
+	// LabelPlanViewOf holds the UID of a Stack. It identifies a plan view, also one that lost its owner reference.
+	LabelPlanViewOf = "atlantide.io/plan-view-of"
 )

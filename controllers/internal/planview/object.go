@@ -14,8 +14,6 @@ import (
 )
 
 const (
-	// labelViewOf holds the UID of the Stack. It identifies a view that lost its owner reference.
-	labelViewOf = "atlantide.io/plan-view-of"
 	// annotationShows holds the spec.planView.values that a view was written with, or showsNoPlan.
 	annotationShows = "atlantide.io/shows"
 	showsNoPlan     = "NoPlan"
@@ -58,7 +56,7 @@ func belongsTo(cm metav1.Object, stack *v1alpha1.Stack) bool {
 	if owner := metav1.GetControllerOf(cm); owner != nil {
 		return owner.UID == stack.UID
 	}
-	return cm.GetLabels()[labelViewOf] == string(stack.UID)
+	return cm.GetLabels()[v1alpha1.LabelPlanViewOf] == string(stack.UID)
 }
 
 // page is what one ConfigMap of a view should be.
@@ -76,7 +74,7 @@ func (p page) over(have *corev1.ConfigMap) *corev1.ConfigMap {
 	cm.Namespace, cm.Name = p.stack.Namespace, p.name
 	metav1.SetMetaDataLabel(&cm.ObjectMeta, v1alpha1.LabelPartOf, v1alpha1.LabelPartOfValue)
 	metav1.SetMetaDataLabel(&cm.ObjectMeta, v1alpha1.LabelStack, bounded(p.stack.Name, ""))
-	metav1.SetMetaDataLabel(&cm.ObjectMeta, labelViewOf, string(p.stack.UID))
+	metav1.SetMetaDataLabel(&cm.ObjectMeta, v1alpha1.LabelPlanViewOf, string(p.stack.UID))
 	metav1.SetMetaDataAnnotation(&cm.ObjectMeta, annotationShows, p.shows)
 	cm.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(p.stack, v1alpha1.GroupVersion.WithKind("Stack"))}
 	cm.Data, cm.BinaryData = p.data, nil

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
@@ -52,6 +53,9 @@ func (s configMapSource) Resolve(ctx context.Context, live client.Reader) (*Tree
 			"ConfigMap '%s', which spec.source.configMapRef names, %w in namespace '%s'; create it", s.key.Name, ErrMissing, s.key.Namespace)
 	case err != nil:
 		return nil, s.unreadable(err)
+	case cm.Labels[v1alpha1.LabelPlanViewOf] != "":
+		// Publishing a plan would change the source, and so cause the next plan, without end.
+		return nil, invalid("ConfigMap '%s' is a plan view (label %s) and cannot be a source; name another one", s.key.Name, v1alpha1.LabelPlanViewOf)
 	}
 	return build(cm.Data, s.entrypoint, "ConfigMap '"+s.key.Name+"'", MaxConfigMapBytes)
 }

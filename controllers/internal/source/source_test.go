@@ -70,8 +70,12 @@ func TestResolveRefuses(t *testing.T) {
 		{"entrypoint is no file", inline("b", map[string]v1alpha1.FileText{"a": ""}), "no file 'b'"},
 		{"text is not UTF-8", inline("a", map[string]v1alpha1.FileText{"a": "\xff"}), "not valid UTF-8"},
 		{"key is missing", fromMap("conf", "b"), "ConfigMap 'conf' has no file 'b'"},
+		{"a plan view changes with every plan", fromMap("s-plan", "run.json"), "is a plan view"},
 	}
+	view := configMap("team", "s-plan", map[string]string{"run.json": "x"})
+	view.SetLabels(map[string]string{v1alpha1.LabelPlanViewOf: "u1"})
 	reader := fake.NewClientBuilder().WithObjects(
+		view,
 		configMap("team", "conf", map[string]string{"a": "x"}),
 	).Build()
 	for _, c := range cases {
