@@ -92,6 +92,29 @@ func TestPagesComeAndGo(t *testing.T) {
 	}
 }
 
+func TestViewStaysWatchedBesideAStackOfItsShortenedName(t *testing.T) {
+	long := stackNamed(strings.Repeat("v", 70))
+	short := stackNamed(strings.TrimSuffix(Name(long.Name), "-plan"))
+	short.UID = "u2"
+	c, key := newClient(t), client.ObjectKeyFromObject(long)
+	publisher, view := &Publisher{Client: c, Live: c}, View{Plan: creates(1), Waiting: true}
+	if err := publisher.Publish(t.Context(), long, view); err != nil {
+		t.Fatal(err)
+	}
+	if err := publisher.Publish(t.Context(), short, view); !errors.Is(err, ErrForeign) {
+		t.Fatalf("got %v, want ErrForeign", err)
+	}
+	publisher.Forget(client.ObjectKeyFromObject(short))
+	cm := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: Name(long.Name)}}
+	if err := c.Delete(t.Context(), cm); err != nil {
+		t.Fatal(err)
+	}
+	woken, changed := publisher.WaitingOn(t.Context(), cm), publisher.Changed(t.Context(), key)
+	if len(woken) != 1 || woken[0].NamespacedName != key || !changed {
+		t.Errorf("woken %v, changed %t", woken, changed)
+	}
+}
+
 // FuzzPageNames holds that every page leads back to its view, whatever the Stack is called.
 func FuzzPageNames(f *testing.F) {
 	f.Add("a-plan-2", uint8(1))

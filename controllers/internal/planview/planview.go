@@ -89,7 +89,7 @@ func (p *Publisher) Publish(ctx context.Context, stack *v1alpha1.Stack, view Vie
 	if view.Waiting {
 		p.watch(stack, nil) // before the first write, so that no edit goes unnoticed
 	}
-	versions := map[string]string{}
+	versions := pageVersions{}
 	for i := 0; i < len(pages) && err == nil; i++ {
 		name := pageName(stack.Name, i)
 		versions[name], err = p.write(ctx, page{stack: stack, name: name, shows: shows, data: pages[i]})

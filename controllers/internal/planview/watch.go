@@ -2,6 +2,7 @@ package planview
 
 import (
 	"context"
+	"maps"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -9,58 +10,65 @@ import (
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 )
 
-// watched is the view of a waiting plan. It is kept in memory only: a new process plans every
-// waiting Stack again, and so publishes its view again.
-type watched struct {
-	stack    client.ObjectKey
-	versions map[string]string // resourceVersion of each page as it was published, by name
-}
+// watched holds the waiting plans whose views have one name, by Stack. There can be several: a
+// Stack may be called what another one's long name is shortened to. It is kept in memory only: a
+// new process plans every waiting Stack again, and so publishes its view again.
+type watched map[client.ObjectKey]pageVersions
+
+// pageVersions is the resourceVersion of each page as it was published, by name.
+type pageVersions map[string]string
 
 // keyOf is the key of the first page of a Stack's view.
 func keyOf(stack client.ObjectKey) client.ObjectKey {
 	return client.ObjectKey{Namespace: stack.Namespace, Name: Name(stack.Name)}
 }
 
-func (p *Publisher) watch(stack *v1alpha1.Stack, versions map[string]string) {
+func (p *Publisher) watch(stack *v1alpha1.Stack, versions pageVersions) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.waiting == nil {
 		p.waiting = map[client.ObjectKey]watched{}
 	}
 	key := client.ObjectKeyFromObject(stack)
-	p.waiting[keyOf(key)] = watched{stack: key, versions: versions}
+	first := keyOf(key)
+	if p.waiting[first] == nil {
+		p.waiting[first] = watched{}
+	}
+	p.waiting[first][key] = versions
 }
 
-func (p *Publisher) lookup(first client.ObjectKey) (watched, bool) {
+func (p *Publisher) lookup(first client.ObjectKey) watched {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	w, ok := p.waiting[first]
-	return w, ok
+	return maps.Clone(p.waiting[first])
 }
 
 // Forget stops watching the view of a Stack.
 func (p *Publisher) Forget(stack client.ObjectKey) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	delete(p.waiting, keyOf(stack))
+	first := keyOf(stack)
+	delete(p.waiting[first], stack)
+	if len(p.waiting[first]) == 0 {
+		delete(p.waiting, first)
+	}
 }
 
 // WaitingOn maps a ConfigMap to the Stack whose waiting plan it shows, if any. It goes by the
 // name, which an edit cannot remove as it can an owner or a label. Other views wake nobody: the
 // one that is written after a failed run must not cut its backoff short.
 func (p *Publisher) WaitingOn(_ context.Context, cm client.Object) []reconcile.Request {
-	w, ok := p.lookup(client.ObjectKey{Namespace: cm.GetNamespace(), Name: firstPage(cm.GetName())})
-	if !ok {
-		return nil
+	var requests []reconcile.Request
+	for stack := range p.lookup(client.ObjectKey{Namespace: cm.GetNamespace(), Name: firstPage(cm.GetName())}) {
+		requests = append(requests, reconcile.Request{NamespacedName: stack})
 	}
-	return []reconcile.Request{{NamespacedName: w.stack}}
+	return requests
 }
 
 // Changed reports whether somebody edited or deleted the view of a Stack's waiting plan. The API
 // server is asked only where the cache disagrees, as it may be behind our own write.
 func (p *Publisher) Changed(ctx context.Context, stack client.ObjectKey) bool {
-	w, _ := p.lookup(keyOf(stack))
-	for name, version := range w.versions {
+	for name, version := range p.lookup(keyOf(stack))[stack] {
 		differs := func(from client.Reader) bool {
 			cm := metadata()
 			return from.Get(ctx, client.ObjectKey{Namespace: stack.Namespace, Name: name}, cm) != nil || cm.ResourceVersion != version
