@@ -4,13 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/request"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
@@ -98,13 +101,49 @@ func (n *run) reasonOfFailure(report *apply.Report) string {
 // cancelled is the outcome of a run that somebody cancelled: it is not begun again before
 // something changes or is asked for.
 func (n *run) cancelled(err error, report *apply.Report) outcome {
+	return cancellation(describe(err)).with(aftermath(report))
+}
+
+func cancellation(detail string) outcome {
 	o := outcome{
 		label: labelStalled, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonCancelled,
-		message:  clip.Message("cancelled as " + v1alpha1.AnnotationCancel + " asks; change the Stack, or request a reconcile, to go on: " + describe(err)),
+		message:  clip.Message("cancelled as " + v1alpha1.AnnotationCancel + " asks; change the Stack, or request a reconcile, to go on: " + detail),
 		abnormal: condition.True(v1alpha1.ConditionStalled), concluded: concludedStalled,
 	}
 	o.event = notice.Warning(o.reason, "Cancel", o.message)
-	return o.with(aftermath(report))
+	return o
+}
+
+// cancelledWithoutResult reports whether status still shows a run of this generation that somebody
+// asked to cancel. A request that was refused, because it came before that run, does not count.
+func (sc *scope) cancelledWithoutResult() bool {
+	status, asked := &sc.stack.Status, sc.requests[v1alpha1.RequestCancel]
+	if status.Lock == nil || sc.stack.Spec.Suspend || status.ObservedGeneration != sc.stack.Generation {
+		return false
+	}
+	epoch, err := parseEpoch(asked.Value)
+	return err == nil && showsLock(status, epoch) && !slices.ContainsFunc(status.Requests, func(e v1alpha1.RequestEcho) bool {
+		return e.Kind == v1alpha1.RequestCancel && e.Token == asked.Token && e.Outcome == v1alpha1.RequestRefused
+	})
+}
+
+// finishCancellation reports such a run as cancelled once its lock is free. Until then status.lock
+// stays, because nothing else ties the request to the run.
+func (r *Reconciler) finishCancellation(ctx context.Context, sc *scope) outcome {
+	found, err := r.findPartition(ctx, sc)
+	if found {
+		err = r.takeOver(ctx, sc)
+	}
+	if err != nil {
+		ctrl.LoggerFrom(ctx).Info("waiting for the lock of a cancelled run", "error", err.Error())
+		return outcome{label: labelRetry, kept: true, again: retry.Poll}
+	}
+	sc.found.request = sc.requests[v1alpha1.RequestReconcile].Token // it may be what started the run
+	sc.found.answers = append(sc.found.answers, request.Answer{Kind: v1alpha1.RequestCancel, Token: sc.requests[v1alpha1.RequestCancel].Token})
+	o := cancellation("the run ended without a result; what it had not rolled back stays")
+	o.lost = true                        // a result that another process wrote meanwhile stands
+	o.again, o.concluded = retry.Soon, 0 // the source may have changed since
+	return o
 }
 
 // staysCancelled reports whether what was cancelled is all that there is to do still: an

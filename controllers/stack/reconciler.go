@@ -257,7 +257,11 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	r.reportMalformedApproval(sc)
 	// Requests work on a deleted or suspended Stack too: its lock may be what is in the way.
 	r.handleRequests(ctx, sc)
-	// Deletion comes before everything else, suspend included.
+	// A cancellation holds even if the run never reported its end.
+	if sc.cancelledWithoutResult() {
+		return r.finishCancellation(ctx, sc)
+	}
+	// Deletion comes before all other work, suspend included.
 	if !sc.stack.DeletionTimestamp.IsZero() {
 		return r.delete(ctx, sc)
 	}

@@ -2,11 +2,13 @@ package stack
 
 import (
 	"strconv"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/onsi/gomega"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -56,6 +58,42 @@ func TestUnlockOfADeadHolder(t *testing.T) {
 	l.Expect(meta.FindStatusCondition(l.read(s).Status.Conditions, v1alpha1.ConditionLocked).Message).To(gomega.ContainSubstring("its epoch is " + epoch))
 	l.answered(l.edit(s, annotate(v1alpha1.AnnotationUnlock, epoch)), v1alpha1.RequestUnlock, epoch, v1alpha1.RequestHandled)
 	l.Expect(l.files(l.applied(s))).To(gomega.HaveKeyWithValue("f.txt", "two"))
+}
+
+func TestCancelOutlivesTheProcess(t *testing.T) {
+	t.Parallel()
+	for why, echo := range map[string]v1alpha1.RequestOutcome{
+		"it died during the rollback":              v1alpha1.RequestHandled,
+		"it died before the request":               "",
+		"a request before the run cancels nothing": v1alpha1.RequestRefused,
+	} {
+		t.Run(why, func(t *testing.T) {
+			t.Parallel()
+			l := newLand(t)
+			var broken atomic.Bool
+			broken.Store(true)
+			o := l.operate(breakable(&broken))
+			s := l.settled(l.create(l.stackOf("s", file(`"f.txt"`, `"one"`))), metav1.ConditionFalse, v1alpha1.ReasonApplyFailed)
+			o.stop()
+			s = l.rewriteStatus(l.edit(s, annotate(v1alpha1.AnnotationCancel, "1")), func(status *v1alpha1.StackStatus) {
+				status.Lock = &v1alpha1.StackLock{Lease: "l", Epoch: 1, Holder: "dead", Operation: operationApply, AcquiredAt: metav1.Now()}
+				if echo != "" {
+					status.Requests = []v1alpha1.RequestEcho{{Kind: v1alpha1.RequestCancel, Token: "1", Outcome: echo, At: metav1.Now()}}
+				}
+			})
+			o = l.operate()
+			if echo != v1alpha1.RequestRefused {
+				l.answered(l.settled(s, metav1.ConditionFalse, v1alpha1.ReasonCancelled), v1alpha1.RequestCancel, "1", v1alpha1.RequestHandled)
+				l.eventually(func(g gomega.Gomega) {
+					seen, _ := o.reconciler.memory.seen.Get(keyOf(s))
+					g.Expect(seen.concluded).To(gomega.Equal(concludedStalled))
+				})
+				l.Expect(l.files(s)).To(gomega.BeEmpty())
+				s = l.edit(s, annotate(v1alpha1.AnnotationReconcileRequestedAt, "again"))
+			}
+			l.Expect(l.files(l.applied(s))).To(gomega.HaveKey("f.txt"))
+		})
+	}
 }
 
 func FuzzParseEpoch(f *testing.F) {
