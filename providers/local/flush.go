@@ -10,13 +10,12 @@ import (
 // flusher makes renames durable with one fsync of a folder for all files that were written there
 // in the meantime. The content of a file is flushed before its rename.
 type flusher struct {
-	mu      sync.Mutex
-	dirty   map[string]*place // a file of each folder that is to be flushed
-	renames int
-
-	flushing sync.Mutex // guards all below
-	flushed  int        // how many of the renames are durable
-	err      error      // stays: after a failed fsync, one that succeeds proves nothing
+	mu       sync.Mutex
+	dirty    map[string]*place // a file of each folder that is to be flushed
+	renames  int
+	flushing chan struct{} // closed when the flush under way ends; nil without one
+	flushed  int           // how many of the renames are durable
+	err      error         // stays: after a failed fsync, one that succeeds proves nothing
 }
 
 func (f *flusher) renamed(at *place) {
@@ -29,25 +28,34 @@ func (f *flusher) renamed(at *place) {
 	f.renames++
 }
 
-// flush returns when every rename that was noted before it is durable.
+// flush returns when every rename that was noted before it is durable. All who wait for one fsync
+// go on together, and so share the commit that confirms them.
 func (f *flusher) flush(context.Context) error {
 	f.mu.Lock()
-	wanted := f.renames
-	f.mu.Unlock()
-
-	f.flushing.Lock()
-	defer f.flushing.Unlock()
-	if f.flushed >= wanted {
-		return f.err
-	}
-	f.mu.Lock()
-	dirty := f.dirty
-	f.dirty, f.flushed = nil, f.renames
-	f.mu.Unlock()
-	for _, at := range dirty {
-		f.err = cmp.Or(f.err, bare(at.flushFolder()))
+	defer f.mu.Unlock()
+	for wanted := f.renames; f.flushed < wanted; {
+		if ended := f.flushing; ended != nil {
+			f.mu.Unlock()
+			<-ended
+			f.mu.Lock()
+		} else {
+			f.flushDirty()
+		}
 	}
 	return f.err
+}
+
+// flushDirty is called with mu held, and releases it while it waits for the disk.
+func (f *flusher) flushDirty() {
+	dirty, renames, err := f.dirty, f.renames, f.err
+	f.dirty, f.flushing = nil, make(chan struct{})
+	f.mu.Unlock()
+	for _, at := range dirty {
+		err = cmp.Or(err, bare(at.flushFolder()))
+	}
+	f.mu.Lock()
+	close(f.flushing)
+	f.flushed, f.err, f.flushing = renames, err, nil
 }
 
 func (p *place) flushFolder() error {
