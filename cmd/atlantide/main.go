@@ -19,6 +19,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"runtime"
 	"strings"
 	"syscall"
 
@@ -37,7 +38,14 @@ const (
 // errUnread ends a command whose output nobody reads any more.
 var errUnread = errors.New("the reader of the output has left")
 
+// minProcs is the least GOMAXPROCS. A goroutine in a short fsync keeps its processor, so that with
+// two of them the files of a run are written almost one by one. The environment's setting wins.
+const minProcs = 8
+
 func main() {
+	if os.Getenv("GOMAXPROCS") == "" && runtime.GOMAXPROCS(0) < minProcs {
+		runtime.GOMAXPROCS(minProcs)
+	}
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
 	if !signal.Ignored(syscall.SIGHUP) { // as nohup has it
