@@ -39,15 +39,22 @@ const (
 	FaultValidation    FaultKind = "Validation"
 	FaultQuota         FaultKind = "Quota"
 	FaultConflict      FaultKind = "Conflict"
+
+	// FaultCredentialsMissing means that the run has no identity, or one that the API does not accept.
+	FaultCredentialsMissing FaultKind = "CredentialsMissing"
+	// FaultCredentialsExpired means that the identity was valid once and could not be renewed.
+	FaultCredentialsExpired FaultKind = "CredentialsExpired"
+	// FaultWrongAccount means that the credentials belong to an account that the run must not touch.
+	FaultWrongAccount FaultKind = "WrongAccount"
 )
 
-// Class says whether a retry can help. Only a request that is invalid in itself needs a
-// change of the config; a right, a quota or an object in the way can change at any time.
+// Class says whether a retry can help. Only an invalid request and a wrong account need a
+// change by the user; a right, a quota or an object in the way can change at any time.
 func (k FaultKind) Class() Class {
 	switch k {
 	case FaultThrottled, FaultTransient, FaultPropagation, FaultBusy:
 		return ClassTransient
-	case FaultValidation:
+	case FaultValidation, FaultWrongAccount:
 		return ClassUser
 	default:
 		return ClassUnknown

@@ -99,3 +99,10 @@ type Outputs map[string]any
 // Observed is what a read found: inputs and outputs in one flat map. A key that is
 // missing was not checked.
 type Observed map[string]any
+
+// Keys of Observed by which a read reports the ownership marks of an object, if it carries any
+// (providers.md 1.7). They are no fields: the engine neither compares nor records them.
+const (
+	ObservedOwner = "$owner" // an Owner as its String method writes it
+	ObservedNode  = "$node"  // a node id
+)
