@@ -1,8 +1,3 @@
-// Package engine is the façade over the deterministic core: Compile, Plan, Apply,
-// Destroy, Refresh, Import. The operator and the command line use nothing below it except
-// the types that it takes and returns.
-//
-// It must never know Kubernetes or a particular provider or store.
 package engine
 
 import (

@@ -1,22 +1,3 @@
-// Package apply owns the half of the engine that touches the world: it runs a plan's
-// phases against providers, records what happened and undoes what failed, and it holds
-// refresh and import, which share its parts. The map:
-//
-//	run.go                                        the run, its parts and the order of its phases
-//	early.go, change.go, cleanup.go, remove.go,
-//	outputs.go                                    one phase each
-//	task.go, prepare.go, make.go, makefirst.go    the work on one node
-//	lookahead.go                                  write-aheads that run ahead of their slots
-//	saga.go, undo.go                              the rollback
-//	control.go                                    stopping, draining, loss of the lock
-//	journal.go                                    the only way into the store
-//	call.go, requests.go                          the only way to change the world
-//	sessions.go                                   providers, opened for one run
-//	resolver.go, identity.go, addresses.go        values, and which object they name
-//	ledger.go, events.go                          what was done, and who hears of it
-//
-// It knows providers only by the interface below, stores and locks only by their
-// contracts. It must never know the language or Kubernetes.
 package apply
 
 import (

@@ -1,7 +1,3 @@
-// Package plan owns the pure half of a run: the diff between a compilation and a
-// snapshot, its guards, the changeset and its digest, and how both are shown.
-//
-// It must never call a provider, write a store or know Kubernetes.
 package plan
 
 import (

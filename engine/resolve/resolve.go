@@ -1,8 +1,3 @@
-// Package resolve owns how a symbolic value becomes a concrete one: references and
-// committed outputs are looked up, combinators are evaluated (EX-5, EX-6). Planning
-// and applying resolve with the same code, so that they cannot disagree.
-//
-// It must never know where outputs come from, nor what a value is for.
 package resolve
 
 import (
