@@ -74,7 +74,7 @@ func (t *task) replaceWith(ctx context.Context, c *plan.Change, inputs map[strin
 func (t *task) replaceEarly(ctx context.Context, c *plan.Change, inputs map[string]any, row *state.Row) error {
 	ahead := t.ledger.early[c.NodeID]
 	var err error
-	if c.PendingDestroy != nil {
+	if c.PendingDestroy != nil && t.plan.Snapshot.Rows[c.NodeID] != nil { // an earlier run may have tried it
 		err = t.createOver(ctx, row, inputs, ahead)
 	} else if err = t.journal.writeAhead(row, ahead); err == nil {
 		err = t.caller.make(ctx, row, inputs, nil, writtenAhead)

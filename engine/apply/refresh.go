@@ -161,7 +161,7 @@ func (r *Refresh) node(ctx context.Context, s *state.Snapshot, row *state.Row, s
 func (r *Refresh) read(ctx context.Context, row *state.Row, inputs, outputs map[string]any) (model.Observed, bool, error) {
 	return r.sessions.read(ctx, row, &model.Request{
 		Node: model.NodeOf(row.ID), Attempt: row.Attempt, Inputs: inputs, Source: r.Source,
-		Prior: &model.Prior{Outputs: model.Clone(outputs).(map[string]any), Inputs: inputs},
+		Prior: &model.Prior{Outputs: model.Clone(outputs).(map[string]any), Inputs: inputs, Unconfirmed: row.Unconfirmed()},
 	})
 }
 

@@ -58,7 +58,9 @@ func (cl *caller) request(row *state.Row, inputs map[string]any, recorded *state
 	if recorded != nil {
 		outputs, _ := cl.Secrets.opened(recorded)
 		r.Attempt = recorded.Attempt
-		r.Prior = &model.Prior{Outputs: model.Clone(outputs).(map[string]any), Inputs: schema.Coerce(cl.resolver.inputsOf(recorded))}
+		r.Prior = &model.Prior{
+			Outputs: model.Clone(outputs).(map[string]any), Inputs: schema.Coerce(cl.resolver.inputsOf(recorded)), Unconfirmed: recorded.Unconfirmed(),
+		}
 	}
 	return r
 }

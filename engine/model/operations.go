@@ -37,7 +37,9 @@ type Request struct {
 	// Inputs are the fields of the type, defaults and nulls present. In a provider
 	// call every handle is resolved; in Validate markers may be left.
 	Inputs map[string]any
-	// Prior is what was recorded at the last write, nil before the first.
+	// Prior is what was recorded at the last write, nil before the first. In Create it is nil on
+	// the first try, the write-ahead row of the previous try after that, and the confirmed row
+	// if a delete of it was interrupted.
 	Prior *Prior
 	// Source is the tree of files that came with the config; nil when there is none, as
 	// in a destroy, which works from state alone.
@@ -81,7 +83,7 @@ type Operations interface {
 	// Update changes the resource in place; the outputs are laid over the recorded ones,
 	// also those beside an error.
 	Update(ctx context.Context, r *Request) (Outputs, error)
-	// Delete removes the resource; nil when it is already gone. Without recorded outputs the
+	// Delete removes the resource; nil when it is already gone. With r.Prior.Unconfirmed the
 	// create may have failed or never been called: only what r.Attempt made may go then.
 	Delete(ctx context.Context, r *Request) error
 }
@@ -90,6 +92,10 @@ type Operations interface {
 type Prior struct {
 	Outputs map[string]any // plaintext
 	Inputs  map[string]any // resolved as far as they can be
+	// Unconfirmed marks a write-ahead row: its create may have failed or never been called, so
+	// an object of that name may be somebody else's. It is false once a create or an import has
+	// succeeded, also after an interrupted update or delete.
+	Unconfirmed bool
 }
 
 // Outputs is what a create or update made, as far as it is JSON; unknown keys are

@@ -48,6 +48,11 @@ type Row struct {
 	Epoch               int64 // last writer
 }
 
+// Unconfirmed reports whether the row was written ahead of a create that has never succeeded.
+func (r *Row) Unconfirmed() bool {
+	return r.Status == StatusCreating && (r.Attempt != "" || r.InputHash != "")
+}
+
 // Modes of a replace; what a pending destroy remembers (EX-13).
 const (
 	DestroyBeforeCreate = "destroy-before-create"
