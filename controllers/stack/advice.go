@@ -21,8 +21,8 @@ func forTenant(text string) string {
 	).Replace(text)
 }
 
-// advised is the text of an error for the owner of a Stack, with the node that it is about.
-func advised(err error) string {
+// tenantMessage is the text of an error for the owner of a Stack, with the node that it is about.
+func tenantMessage(err error) string {
 	text := forTenant(err.Error())
 	if unset, ok := errors.AsType[model.UnsetInputError](err); ok {
 		text = strings.ReplaceAll(text, model.AdviceSetInput, "set spec.inputs."+nameOf(unset.Name, 128))
@@ -36,9 +36,9 @@ func advised(err error) string {
 	return text
 }
 
-// wayOn is the end of a failed run's message: what makes the Stack go on. It names the field
+// retryHint is the end of a failed run's message: what makes the Stack go on. It names the field
 // and not the time, because every new message is a new Event.
-func wayOn(when retry.When, approvalUsed bool) string {
+func retryHint(when retry.When, approvalUsed bool) string {
 	var text string
 	switch when {
 	case retry.Never:

@@ -24,8 +24,8 @@ func TestAdvice(t *testing.T) {
 		{"other names need no explanation", describe(&state.NameTakenError{StackName: "web", Partition: "p"}), `partition p$`},
 		{"a tenant cannot refresh", describe(errors.New(model.AdviceRefresh)), `^check those resources`},
 		{"a tenant has no secrets_key", warned.Warnings[0], `^that is expected .* platform team`},
-		{"a stalled run promises no retry", wayOn(retry.Never, false), `^; not retried until .*reconcile-requested-at does$`},
-		{"an approved run does not simply run again", wayOn(retry.Backoff, true), `nextRetryTime; the approval is used up`},
+		{"a stalled run promises no retry", retryHint(retry.Never, false), `^; not retried until .*reconcile-requested-at does$`},
+		{"an approved run does not simply run again", retryHint(retry.Backoff, true), `nextRetryTime; the approval is used up`},
 	} {
 		t.Run(c.reason, func(t *testing.T) { gomega.NewWithT(t).Expect(c.got).To(gomega.MatchRegexp(c.want)) })
 	}

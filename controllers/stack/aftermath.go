@@ -20,10 +20,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// ranThrough is the outcome of a run that did all of its plan. It makes the Stack steady
+// runSucceeded is the outcome of a run that did all of its plan. It makes the Stack steady
 // only if a plan of what is recorded now finds nothing more: what the run put off, and what
 // follows from what it made (DF-13), is another plan's, which people see before it runs.
-func (r *Reconciler) ranThrough(ctx context.Context, n *run, result *engine.Result) outcome {
+func (r *Reconciler) runSucceeded(ctx context.Context, n *run, result *engine.Result) outcome {
 	sc := n.scope
 	left, known := r.remaining(ctx, n, result)
 	if !known || len(left) > 0 {
@@ -50,7 +50,7 @@ func (r *Reconciler) remaining(ctx context.Context, n *run, result *engine.Resul
 	}
 	if !next.Runs() {
 		n.scope.warn(next)
-		r.mark(ctx, n.scope, next)
+		r.markApplied(ctx, n.scope, next)
 		return nil, true
 	}
 	for i := range next.Changes {
@@ -75,7 +75,7 @@ func unfinished(text string, left []string) outcome {
 	o := outcome{
 		label: labelApplied, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonProgressing,
 		message:  "applied " + text + "; whether anything is left to do is looked at next",
-		abnormal: condition.True(v1alpha1.ConditionReconciling), again: retry.Now,
+		abnormal: condition.True(v1alpha1.ConditionReconciling), requeue: retry.Now,
 	}
 	if len(left) > 0 {
 		o.message = clip.Message("applied " + text + "; left for the next plan: " + listed(left))
@@ -85,8 +85,8 @@ func unfinished(text string, left []string) outcome {
 	return o
 }
 
-// aftermath says what became of what a failed run did, "" if there is nothing to say.
-func aftermath(report *apply.Report) string {
+// rollbackSummary says what became of what a failed run did, "" if there is nothing to say.
+func rollbackSummary(report *apply.Report) string {
 	undone, failed := 0, []string{}
 	for _, id := range report.RolledBack {
 		if _, no := report.RollbackFailed[id]; !no {
@@ -106,12 +106,12 @@ func aftermath(report *apply.Report) string {
 	if report.RollbackSkipped != nil {
 		text += "; " + safetext.Line(forTenant(*report.RollbackSkipped))
 	}
-	return clip.To(text+mayBeLeft(report), clip.MaxMessage/3)
+	return clip.To(text+leakSummary(report), clip.MaxMessage/3)
 }
 
-// mayBeLeft names what a run may have left behind that nothing will find again, with why,
+// leakSummary names what a run may have left behind that nothing will find again, with why,
 // "" if there is nothing to say (EX-26, EX-35).
-func mayBeLeft(report *apply.Report) string {
+func leakSummary(report *apply.Report) string {
 	var reasons []string
 	for _, id := range slices.Sorted(maps.Keys(report.Orphaned)) {
 		reasons = append(reasons, nameOf(id, 128)+": "+clip.To(safetext.Line(report.Orphaned[id]), 256))
@@ -122,13 +122,13 @@ func mayBeLeft(report *apply.Report) string {
 	return "; may be left behind: " + model.Listed(reasons, "; ")
 }
 
-// tellLeftBehind announces what a run that did all of its plan may have left behind. The
+// reportLeaks announces what a run that did all of its plan may have left behind. The
 // conditions do not say so: the next plan could not tell it again.
-func (r *Reconciler) tellLeftBehind(sc *scope, result *engine.Result) {
+func (r *Reconciler) reportLeaks(sc *scope, result *engine.Result) {
 	if result == nil || result.Report == nil {
 		return
 	}
-	if text := strings.TrimPrefix(mayBeLeft(result.Report), "; "); text != "" {
+	if text := strings.TrimPrefix(leakSummary(result.Report), "; "); text != "" {
 		r.emit(sc.stack, notice.Warning(v1alpha1.EventLeftBehind, "Apply", clip.Message(text)))
 	}
 }

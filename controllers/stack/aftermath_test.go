@@ -100,8 +100,8 @@ func TestUnfinishedBacksOff(t *testing.T) {
 	var delays []time.Duration
 	for range 4 {
 		o := unfinished("+0 ~1 ±0 -0", []string{"a"})
-		status = settle(status, stack, findings{}, o, noon)
-		delays = append(delays, scheduleOf(&stack.Spec).Delay(o.again, failures(&status)))
+		status = nextStatus(status, stack, findings{}, o, noon)
+		delays = append(delays, scheduleOf(&stack.Spec).Delay(o.requeue, failures(&status)))
 	}
 	if diff := cmp.Diff([]time.Duration{time.Millisecond, 10 * time.Second, 20 * time.Second, 40 * time.Second}, delays); diff != "" {
 		t.Error(diff)
@@ -109,7 +109,7 @@ func TestUnfinishedBacksOff(t *testing.T) {
 	if diff := cmp.Diff([]string{"Ready=False/Progressing", "Reconciling=True/Progressing"}, brief(status)); diff != "" {
 		t.Error(diff)
 	}
-	if status = settle(status, stack, findings{}, steady(1, nil), noon); status.Failure != nil {
+	if status = nextStatus(status, stack, findings{}, steady(1, nil), noon); status.Failure != nil {
 		t.Errorf("failure %+v", status.Failure)
 	}
 }
@@ -196,7 +196,7 @@ func TestToldToEndWhileTheAPIServerIsAway(t *testing.T) {
 				defer stop()
 				r := New(Reconciler{Live: deaf{}})
 				n := &run{scope: &scope{stack: stackAt(1)}, lock: &runLock{handle: &notedHandle{}}}
-				working, done := r.working(ctx, n)
+				working, done := r.runContext(ctx, n)
 				defer done()
 				time.AfterFunc(3*headDelay/2, func() { c.end(n, stop) })
 				err := n.gate(r)(working, apply.PhaseDelete, nil)
@@ -242,23 +242,23 @@ func TestLeftBehindByARun(t *testing.T) {
 	report := apply.NewReport()
 	const fine = "demo:local.File:a: its old half is left; it is recorded, and the next plan deletes it"
 	report.Orphaned["demo:local.File:a"] = strings.TrimPrefix(fine, "demo:local.File:a: ")
-	if got := aftermath(report); got != "; may be left behind: "+fine {
+	if got := rollbackSummary(report); got != "; may be left behind: "+fine {
 		t.Errorf("%q", got)
 	}
 	recorder := events.NewFakeRecorder(2)
 	r := New(Reconciler{Events: recorder})
-	r.tellLeftBehind(&scope{stack: stackAt(1)}, &engine.Result{Report: apply.NewReport()})
-	r.tellLeftBehind(&scope{stack: stackAt(1)}, &engine.Result{Plan: &plan.Plan{}})
-	r.tellLeftBehind(&scope{stack: stackAt(1)}, &engine.Result{Report: report})
+	r.reportLeaks(&scope{stack: stackAt(1)}, &engine.Result{Report: apply.NewReport()})
+	r.reportLeaks(&scope{stack: stackAt(1)}, &engine.Result{Plan: &plan.Plan{}})
+	r.reportLeaks(&scope{stack: stackAt(1)}, &engine.Result{Report: report})
 	if got := <-recorder.Events; got != "Warning LeftBehind may be left behind: "+fine || len(recorder.Events) != 0 {
 		t.Errorf("told %q and %d more", got, len(recorder.Events))
 	}
 	for i := range 100 {
 		report.Orphaned["demo:local.File:"+strings.Repeat("x", 1000)+strconv.Itoa(i)] = strings.Repeat("y", 1000)
 	}
-	r.tellLeftBehind(&scope{stack: stackAt(1)}, &engine.Result{Report: report})
-	if got := <-recorder.Events; len(got) > clip.MaxMessage+64 || len(aftermath(report)) > clip.MaxMessage/3 {
-		t.Errorf("%d and %d bytes", len(got), len(aftermath(report)))
+	r.reportLeaks(&scope{stack: stackAt(1)}, &engine.Result{Report: report})
+	if got := <-recorder.Events; len(got) > clip.MaxMessage+64 || len(rollbackSummary(report)) > clip.MaxMessage/3 {
+		t.Errorf("%d and %d bytes", len(got), len(rollbackSummary(report)))
 	}
 }
 

@@ -187,7 +187,7 @@ func TestApprovalNeeded(t *testing.T) {
 // That an approved plan was superseded is told as long as the plan in its place waits.
 func TestStillTold(t *testing.T) {
 	status := func(reason, handled string) *v1alpha1.StackStatus {
-		s := settle(v1alpha1.StackStatus{Plan: &v1alpha1.StackPlan{Digest: digestB, Decision: v1alpha1.PlanPending}}, &v1alpha1.Stack{},
+		s := nextStatus(v1alpha1.StackStatus{Plan: &v1alpha1.StackPlan{Digest: digestB, Decision: v1alpha1.PlanPending}}, &v1alpha1.Stack{},
 			findings{approval: &handledApproval{digest: handled}}, outcome{ready: "False", reason: reason}, noon)
 		return &s
 	}
@@ -207,7 +207,7 @@ func TestStillTold(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.reason, func(t *testing.T) {
-			if got := stillTold(c.was, c.given, c.digest); got != c.want {
+			if got := supersededInStatus(c.was, c.given, c.digest); got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})

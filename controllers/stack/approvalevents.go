@@ -49,7 +49,7 @@ func approvalManagers(live metav1.Object) string {
 
 // reportMalformedApproval warns once of an annotation that is no digest, whether or not a plan waits.
 func (r *Reconciler) reportMalformedApproval(sc *scope) {
-	isNew := r.memory.told.IsNew(sc.key(), v1alpha1.EventApprovalDigestMismatch, sc.approval)
+	isNew := r.cache.events.IsNew(sc.key(), v1alpha1.EventApprovalDigestMismatch, sc.approval)
 	if why := malformedApproval(approvalOf(sc.stack)); isNew && why != "" && sc.approval != sc.stack.Status.LastHandledApproval {
 		r.emit(sc.stack, notice.Warning(v1alpha1.EventApprovalDigestMismatch, "Approve", why))
 	}

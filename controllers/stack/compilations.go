@@ -14,18 +14,18 @@ import (
 // compiled is what a configuration came to: a compilation, or an error that it comes to
 // every time.
 type compiled struct {
-	revision    string // of the source
-	of          evaluated
+	revision    string // key the source
+	key         compileKey
 	compilation *ir.Compilation
 	err         error
 }
 
-// evaluated identifies all that an evaluation depends on.
-type evaluated [sha256.Size]byte
+// compileKey identifies all that an evaluation depends on.
+type compileKey [sha256.Size]byte
 
-// evaluatedFrom hashes length-prefixed texts and the limits, so that no two evaluations
+// newCompileKey hashes length-prefixed texts and the limits, so that no two evaluations
 // share their bytes.
-func evaluatedFrom(uid types.UID, revision string, inputs []byte, limits ...int64) evaluated {
+func newCompileKey(uid types.UID, revision string, inputs []byte, limits ...int64) compileKey {
 	var bytes []byte
 	for _, part := range []string{string(uid), revision, string(inputs)} {
 		bytes = append(binary.BigEndian.AppendUint64(bytes, uint64(len(part))), part...)
@@ -36,94 +36,94 @@ func evaluatedFrom(uid types.UID, revision string, inputs []byte, limits ...int6
 	return sha256.Sum256(bytes)
 }
 
-// keptCompilations is how many bytes compilations may take between reconciles.
-const keptCompilations = 64 << 20
+// compileCacheBytes is how many bytes compilations may take between reconciles.
+const compileCacheBytes = 64 << 20
 
-// compilations keeps what the configurations of Stacks came to that will be looked at again
+// compileCache keeps what the configurations of Stacks came to that will be looked at again
 // before they change: while a Stack is retried, waits, or is wrong, it is not evaluated
 // again. The language is pure, so nothing is lost by forgetting but time.
 //
 // When there is no room, the namespace that takes most gives up what it has not used for
 // longest: no tenant forgets for another one.
-type compilations struct {
-	most int64
+type compileCache struct {
+	limit int64
 
 	mu         sync.Mutex
 	size       int64
-	kept       map[types.NamespacedName]*list.Element
-	namespaces map[string]*shelf
+	entries    map[types.NamespacedName]*list.Element
+	namespaces map[string]*namespaceLRU
 }
 
-// shelf is what a namespace has, of *keptCompilation, the longest unused first.
-type shelf struct {
+// namespaceLRU is what a namespace has, of *compileCacheEntry, the longest unused first.
+type namespaceLRU struct {
 	list.List
 	size int64
 }
 
-type keptCompilation struct {
+type compileCacheEntry struct {
 	stack types.NamespacedName
 	compiled
 	size int64
 }
 
-func newCompilations(most int64) *compilations {
-	return &compilations{most: most, kept: map[types.NamespacedName]*list.Element{}, namespaces: map[string]*shelf{}}
+func newCompileCache(most int64) *compileCache {
+	return &compileCache{limit: most, entries: map[types.NamespacedName]*list.Element{}, namespaces: map[string]*namespaceLRU{}}
 }
 
-// recall is what an evaluation came to before; nil = not known.
-func (c *compilations) recall(stack types.NamespacedName, of evaluated) *compiled {
+// get is what an evaluation came to before; nil = not known.
+func (c *compileCache) get(stack types.NamespacedName, of compileKey) *compiled {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	e := c.kept[stack]
-	if e == nil || e.Value.(*keptCompilation).of != of {
+	e := c.entries[stack]
+	if e == nil || e.Value.(*compileCacheEntry).key != of {
 		return nil
 	}
 	c.namespaces[stack.Namespace].MoveToBack(e)
-	known := e.Value.(*keptCompilation).compiled
+	known := e.Value.(*compileCacheEntry).compiled
 	return &known
 }
 
-// keep remembers what a Stack's configuration came to, in the place of what it came to
+// put remembers what a Stack's configuration came to, in the place of what it came to
 // before.
-func (c *compilations) keep(stack types.NamespacedName, what *compiled) {
+func (c *compileCache) put(stack types.NamespacedName, what *compiled) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if e := c.kept[stack]; e != nil {
-		if e.Value.(*keptCompilation).of == what.of {
+	if e := c.entries[stack]; e != nil {
+		if e.Value.(*compileCacheEntry).key == what.key {
 			return
 		}
 		c.remove(e)
 	}
-	entry := &keptCompilation{stack: stack, compiled: *what, size: weightOf(what)}
+	entry := &compileCacheEntry{stack: stack, compiled: *what, size: weightOf(what)}
 	s := c.namespaces[stack.Namespace]
 	if s == nil {
-		s = &shelf{}
+		s = &namespaceLRU{}
 		c.namespaces[stack.Namespace] = s
 	}
-	c.kept[stack] = s.PushBack(entry)
+	c.entries[stack] = s.PushBack(entry)
 	s.size += entry.size
 	c.size += entry.size
-	c.evict(c.most)
+	c.evict(c.limit)
 }
 
 // drop forgets a Stack.
-func (c *compilations) drop(stack types.NamespacedName) {
+func (c *compileCache) drop(stack types.NamespacedName) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if e := c.kept[stack]; e != nil {
+	if e := c.entries[stack]; e != nil {
 		c.remove(e)
 	}
 }
 
 // Size is how many bytes are taken.
-func (c *compilations) Size() int64 {
+func (c *compileCache) Size() int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.size
 }
 
 // Evict gives up so many bytes, or all that there are, and returns how many.
-func (c *compilations) Evict(bytes int64) (freed int64) {
+func (c *compileCache) Evict(bytes int64) (freed int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	before := c.size
@@ -132,9 +132,9 @@ func (c *compilations) Evict(bytes int64) (freed int64) {
 }
 
 // evict forgets until no more than so many bytes are taken.
-func (c *compilations) evict(most int64) {
+func (c *compileCache) evict(most int64) {
 	for c.size > max(most, 0) {
-		var largest *shelf
+		var largest *namespaceLRU
 		for _, s := range c.namespaces {
 			if largest == nil || s.size > largest.size {
 				largest = s
@@ -144,13 +144,13 @@ func (c *compilations) evict(most int64) {
 	}
 }
 
-func (c *compilations) remove(e *list.Element) {
-	entry := e.Value.(*keptCompilation)
+func (c *compileCache) remove(e *list.Element) {
+	entry := e.Value.(*compileCacheEntry)
 	s := c.namespaces[entry.stack.Namespace]
 	s.Remove(e)
 	s.size -= entry.size
 	c.size -= entry.size
-	delete(c.kept, entry.stack)
+	delete(c.entries, entry.stack)
 	if s.Len() == 0 {
 		delete(c.namespaces, entry.stack.Namespace)
 	}

@@ -61,7 +61,7 @@ func TestExhaustedIsNotEvaluatedAgain(t *testing.T) {
 	o := l.operate()
 	s := l.create(l.stackOf("s", "total = 0\nfor i in range(100000000):\n    total = total + 1\n"))
 	l.settled(s, metav1.ConditionFalse, v1alpha1.ReasonFuelExhausted)
-	if known := o.reconciler.needs.of(keyOf(s)); known.memory != firstMemory {
+	if known := o.reconciler.memoryPool.estimate(keyOf(s)); known.memory != firstMemory {
 		t.Errorf("it was evaluated again with %d bytes, which gave it no more steps", known.memory)
 	}
 	before := o.spent()
@@ -86,19 +86,19 @@ func (l *land) echoed(s *v1alpha1.Stack, token string) {
 
 // An evaluation is another one as soon as anything differs that it depends on.
 func TestEvaluatedFrom(t *testing.T) {
-	of := map[evaluated]string{}
+	of := map[compileKey]string{}
 	for _, c := range []struct {
 		reason string
-		is     evaluated
+		is     compileKey
 	}{
-		{"as it is", evaluatedFrom("uid", "digest", []byte("{}"), 1, 2)},
-		{"another Stack", evaluatedFrom("uid2", "digest", []byte("{}"), 1, 2)},
-		{"another source", evaluatedFrom("uid", "digest2", []byte("{}"), 1, 2)},
-		{"other inputs", evaluatedFrom("uid", "digest", []byte("{ }"), 1, 2)},
-		{"no inputs", evaluatedFrom("uid", "digest", nil, 1, 2)},
-		{"other limits", evaluatedFrom("uid", "digest", []byte("{}"), 1, 3)},
-		{"limits the other way round", evaluatedFrom("uid", "digest", []byte("{}"), 2, 1)},
-		{"the border moved", evaluatedFrom("uidd", "igest", []byte("{}"), 1, 2)},
+		{"as it is", newCompileKey("uid", "digest", []byte("{}"), 1, 2)},
+		{"another Stack", newCompileKey("uid2", "digest", []byte("{}"), 1, 2)},
+		{"another source", newCompileKey("uid", "digest2", []byte("{}"), 1, 2)},
+		{"other inputs", newCompileKey("uid", "digest", []byte("{ }"), 1, 2)},
+		{"no inputs", newCompileKey("uid", "digest", nil, 1, 2)},
+		{"other limits", newCompileKey("uid", "digest", []byte("{}"), 1, 3)},
+		{"limits the other way round", newCompileKey("uid", "digest", []byte("{}"), 2, 1)},
+		{"the border moved", newCompileKey("uidd", "igest", []byte("{}"), 1, 2)},
 	} {
 		if same, ok := of[c.is]; ok {
 			t.Errorf("%s is the same as %s", c.reason, same)
@@ -113,22 +113,22 @@ func stackName(namespace, name string) types.NamespacedName {
 
 // failedWith is an evaluation that takes about so many bytes.
 func failedWith(id byte, bytes int) *compiled {
-	return &compiled{of: evaluated{id}, err: errors.New(strings.Repeat("x", bytes))}
+	return &compiled{key: compileKey{id}, err: errors.New(strings.Repeat("x", bytes))}
 }
 
 // Whoever takes most gives up first, and of that what was unused for longest.
 func TestRoomForCompilations(t *testing.T) {
-	c := newCompilations(10_000)
-	c.keep(stackName("small", "s"), failedWith(1, 100))
+	c := newCompileCache(10_000)
+	c.put(stackName("small", "s"), failedWith(1, 100))
 	for i := range 4 {
-		c.keep(stackName("large", fmt.Sprint(i)), failedWith(byte(i), 1500))
+		c.put(stackName("large", fmt.Sprint(i)), failedWith(byte(i), 1500))
 	}
-	c.recall(stackName("large", "0"), evaluated{0})
+	c.get(stackName("large", "0"), compileKey{0})
 	for i := range 2 {
-		c.keep(stackName("large", fmt.Sprint(4+i)), failedWith(byte(4+i), 1500))
+		c.put(stackName("large", fmt.Sprint(4+i)), failedWith(byte(4+i), 1500))
 	}
 	known := func(namespace, name string, id byte) bool {
-		return c.recall(stackName(namespace, name), evaluated{id}) != nil
+		return c.get(stackName(namespace, name), compileKey{id}) != nil
 	}
 	if !known("small", "s", 1) {
 		t.Error("a namespace forgets for another one")
@@ -144,10 +144,10 @@ func TestRoomForCompilations(t *testing.T) {
 		t.Errorf("of 3000 bytes %d are given up, %d left of %d", freed, c.Size(), before)
 	}
 	c.Evict(1 << 40)
-	if c.Size() != 0 || len(c.kept)+len(c.namespaces) > 0 {
+	if c.Size() != 0 || len(c.entries)+len(c.namespaces) > 0 {
 		t.Errorf("%d bytes left of nothing", c.Size())
 	}
-	c.keep(stackName("large", "huge"), failedWith(9, 20_000))
+	c.put(stackName("large", "huge"), failedWith(9, 20_000))
 	if known("large", "huge", 9) || c.Size() != 0 {
 		t.Error("more is kept than there is room for")
 	}
@@ -158,16 +158,16 @@ func TestRoomForCompilations(t *testing.T) {
 func TestCompilationsLaw(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const most = 8000
-		c := newCompilations(most)
+		c := newCompileCache(most)
 		name := rapid.Custom(func(t *rapid.T) types.NamespacedName {
 			return stackName(rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "namespace"), rapid.SampledFrom([]string{"x", "y", "z"}).Draw(t, "name"))
 		})
 		t.Repeat(map[string]func(*rapid.T){
 			"keep": func(t *rapid.T) {
-				c.keep(name.Draw(t, "stack"), failedWith(rapid.Byte().Draw(t, "id"), rapid.IntRange(0, 9000).Draw(t, "bytes")))
+				c.put(name.Draw(t, "stack"), failedWith(rapid.Byte().Draw(t, "id"), rapid.IntRange(0, 9000).Draw(t, "bytes")))
 			},
 			"drop":   func(t *rapid.T) { c.drop(name.Draw(t, "stack")) },
-			"recall": func(t *rapid.T) { c.recall(name.Draw(t, "stack"), evaluated{rapid.Byte().Draw(t, "id")}) },
+			"recall": func(t *rapid.T) { c.get(name.Draw(t, "stack"), compileKey{rapid.Byte().Draw(t, "id")}) },
 			"evict":  func(t *rapid.T) { c.Evict(int64(rapid.IntRange(0, most).Draw(t, "bytes"))) },
 			"": func(t *rapid.T) {
 				var size int64
@@ -175,7 +175,7 @@ func TestCompilationsLaw(t *testing.T) {
 				for _, s := range c.namespaces {
 					var shelf int64
 					for e := s.Front(); e != nil; e = e.Next() {
-						shelf += e.Value.(*keptCompilation).size
+						shelf += e.Value.(*compileCacheEntry).size
 						entries++
 					}
 					if shelf != s.size || entries == 0 {
@@ -183,8 +183,8 @@ func TestCompilationsLaw(t *testing.T) {
 					}
 					size += shelf
 				}
-				if size != c.size || size > most || entries != len(c.kept) {
-					t.Fatalf("%d bytes in %d entries; counted are %d in %d", size, entries, c.size, len(c.kept))
+				if size != c.size || size > most || entries != len(c.entries) {
+					t.Fatalf("%d bytes in %d entries; counted are %d in %d", size, entries, c.size, len(c.entries))
 				}
 			},
 		})
@@ -216,9 +216,9 @@ func TestEvaluatedWithMoreMemory(t *testing.T) {
 	s := l.steady(o, l.create(l.stackOf("s", "", func(s *v1alpha1.Stack) {
 		s.Spec.Source = v1alpha1.StackSource{ConfigMapRef: &v1alpha1.ConfigMapSource{Name: "large", Entrypoint: "infra.py"}}
 	})))
-	large := o.reconciler.needs.of(keyOf(s)).memory
+	large := o.reconciler.memoryPool.estimate(keyOf(s)).memory
 	s = l.steady(o, l.edit(s, func(s *v1alpha1.Stack) { s.Spec.Source = l.stackOf("s", variantA()).Spec.Source }))
-	if small := o.reconciler.needs.of(keyOf(s)).memory; large <= firstMemory || small != firstMemory {
+	if small := o.reconciler.memoryPool.estimate(keyOf(s)).memory; large <= firstMemory || small != firstMemory {
 		t.Errorf("the large one took %d bytes, the small one after it %d", large, small)
 	}
 }

@@ -24,10 +24,10 @@ func continues(record *state.PlanRecord) string {
 	return digest
 }
 
-// remainsOf is the digest of the approved plan that next only goes on with, "" if there is
+// resumedApproval is the digest of the approved plan that next only goes on with, "" if there is
 // none: its run was handed over, head and approval are what they were, and nothing is to be
 // done that was not approved (EX-37). What is not certainly so needs its own approval.
-func remainsOf(current, next *state.PlanRecord, given string) string {
+func resumedApproval(current, next *state.PlanRecord, given string) string {
 	if current == nil || given == "" || next.Status != state.PlanPlanned || current.Head != next.Head {
 		return ""
 	}

@@ -25,26 +25,26 @@ import (
 // source nor the inputs.
 func (r *Reconciler) delete(ctx context.Context, sc *scope) outcome {
 	if !controllerutil.ContainsFinalizer(sc.stack, v1alpha1.Finalizer) {
-		return outcome{label: labelGone, kept: true}
+		return outcome{label: labelGone, keepConditions: true}
 	}
 	sc.found.request = sc.requests[v1alpha1.RequestReconcile].Token
 	switch found, err := r.findPartition(ctx, sc); {
 	case err != nil:
-		return refused(err, stageDestroy)
+		return errorOutcome(err, stageDestroy)
 	case !found:
 		return r.removeFinalizer(ctx, sc, state.EndedDestroyed, nil)
 	}
 	current, err := r.Store.Plans().Current(ctx, sc.partition())
 	if err != nil {
-		return refused(err, stageDestroy)
+		return errorOutcome(err, stageDestroy)
 	}
 	sc.used = usedUnder(current, sc.approval)
-	if err := r.enter(ctx, sc); err != nil {
-		return refused(err, stageDestroy)
+	if err := r.reserveMemory(ctx, sc); err != nil {
+		return errorOutcome(err, stageDestroy)
 	}
 	snapshot, err := r.load(ctx, sc)
 	if err != nil {
-		return refused(err, stageDestroy)
+		return errorOutcome(err, stageDestroy)
 	}
 	sc.observe(snapshot)
 	switch {
@@ -87,40 +87,40 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 	// Secrets of the Stack may be gone before it; without its keys nothing sealed opens.
 	var err error
 	if sc.session, err = r.Secrets.Open(ctx, sc.stack, sc.partition()); err != nil {
-		return refused(err, stageDestroy)
+		return errorOutcome(err, stageDestroy)
 	}
-	if err := sc.room.set(ctx, sc, forPlan, recordSize(len(snapshot.Rows))); err != nil {
-		return refused(err, stageDestroy)
+	if err := sc.memory.set(ctx, sc, forPlan, recordSize(len(snapshot.Rows))); err != nil {
+		return errorOutcome(err, stageDestroy)
 	}
 	plan, err := r.Engine.PlanDestroy(ctx, engine.PlanDestroyRequest{Snapshot: snapshot, Secrets: sc.session})
 	if err != nil {
-		return r.withoutPlan(ctx, sc, refused(err, stageDestroy))
+		return r.withoutPlan(ctx, sc, errorOutcome(err, stageDestroy))
 	}
 	pl := &planned{current: current, plan: plan}
 	sc.fingerprint.SourceKind, sc.fingerprint.Revision = "deletion", "state"
 	if err := r.echoUsed(ctx, sc); err != nil {
-		return notWritten(err, stageDestroy)
+		return patchFailed(err, stageDestroy)
 	}
 	record, err := r.record(ctx, sc, pl)
 	if err != nil {
-		return refused(err, stageDestroy)
+		return errorOutcome(err, stageDestroy)
 	}
 	v := r.judge(sc, approvalNeeded(requiredApproval(sc.stack), record.Summary.Destructive, true), current, record)
 	if !v.mayRun() {
 		return r.wait(ctx, sc, pl, record, v)
 	}
 	if v != verdictApproved && sc.staysCancelled() {
-		return outcome{label: labelStalled, kept: true, concluded: concludedStalled}
+		return outcome{label: labelStalled, keepConditions: true, concluded: concludedStalled}
 	}
-	if err := r.showBeforeRun(ctx, sc, pl, record, v); err != nil {
-		return refused(err, stageDestroy)
+	if err := r.publishViewBeforeRun(ctx, sc, pl, record, v); err != nil {
+		return errorOutcome(err, stageDestroy)
 	}
 	destroyed := fmt.Sprintf("destroyed %s: %s", counted(len(snapshot.Rows), "resource"), listedNames(slices.Collect(maps.Keys(snapshot.Rows))))
-	limit, err := r.roomForRun(ctx, sc, pl)
+	limit, err := r.reserveForRun(ctx, sc, pl)
 	if err != nil {
-		return refused(err, stageDestroy)
+		return errorOutcome(err, stageDestroy)
 	}
-	n := r.begin(sc, pl, record, v, operationDestroy)
+	n := r.newRun(sc, pl, record, v, operationDestroy)
 	return r.schedule(ctx, n, func(ctx context.Context) outcome { return r.runDestroy(ctx, n, limit, destroyed) })
 }
 
@@ -128,9 +128,9 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 func (r *Reconciler) runDestroy(ctx context.Context, n *run, limit int64, destroyed string) outcome {
 	sc, pl, record := n.scope, n.planned, n.record
 	if err := r.checkHead(ctx, n); err != nil {
-		return refused(err, stageDestroy)
+		return errorOutcome(err, stageDestroy)
 	}
-	working, done := r.working(ctx, n)
+	working, done := r.runContext(ctx, n)
 	defer done()
 	result, err := r.Engine.Destroy(state.LimitLoad(working, limit), engine.DestroyRequest{
 		Place: r.placeOf(n), Owner: r.ownerOf(sc), Events: n.observe,
@@ -140,11 +140,11 @@ func (r *Reconciler) runDestroy(ctx context.Context, n *run, limit int64, destro
 	if err != nil {
 		o := n.failed(err, stageDestroy, result)
 		if n.started {
-			o = o.with(fmt.Sprintf("; %s left", counted(int(sc.found.state.Resources), "resource")))
+			o = o.withSuffix(fmt.Sprintf("; %s left", counted(int(sc.found.state.Resources), "resource")))
 		}
 		return o
 	}
-	r.tellLeftBehind(sc, result)
+	r.reportLeaks(sc, result)
 	return r.finalize(detached(ctx), sc, sc.found.state.Serial, state.EndedDestroyed, notice.Normal(v1alpha1.EventDestroyed, "Delete", clip.Message(destroyed)))
 }
 
@@ -156,22 +156,22 @@ func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why 
 	// the serial was read. A later adoption moves the serial.
 	switch found, err := r.findPartition(ctx, sc); {
 	case err != nil:
-		return refused(err, stageDestroy)
+		return errorOutcome(err, stageDestroy)
 	case !found:
-		return lookAgain()
+		return requeueSoon()
 	}
 	if err := r.Leases.Delete(ctx, sc.key(), sc.partition()); err != nil {
-		return refused(err, stageDestroy)
+		return errorOutcome(err, stageDestroy)
 	}
 	ended, err := r.Store.DeletePartition(ctx, sc.partition(), serial, why)
 	if err != nil {
-		return refused(err, stageDestroy)
+		return errorOutcome(err, stageDestroy)
 	}
 	if !ended {
-		return lookAgain()
+		return requeueSoon()
 	}
 	// While there is an object that it is about, and once, also if that object stays.
-	if event != nil && r.memory.told.IsNew(sc.key(), event.Reason, string(sc.stack.UID)) {
+	if event != nil && r.cache.events.IsNew(sc.key(), event.Reason, string(sc.stack.UID)) {
 		r.emit(sc.stack, event)
 	}
 	return r.removeFinalizer(ctx, sc, why, event)
@@ -191,7 +191,7 @@ func (r *Reconciler) removeFinalizer(ctx context.Context, sc *scope, why state.E
 		}
 	}
 	if client.IgnoreNotFound(err) != nil {
-		return notWritten(err, stageDestroy)
+		return patchFailed(err, stageDestroy)
 	}
 	label, note := labelDestroyed, "no resource was recorded"
 	if event != nil {
@@ -201,7 +201,7 @@ func (r *Reconciler) removeFinalizer(ctx context.Context, sc *scope, why state.E
 		label = labelOrphaned
 	}
 	ctrl.LoggerFrom(ctx).Info("deleted", "outcome", label, "partition", sc.partition(), "message", note)
-	return outcome{label: label, kept: true, gone: true}
+	return outcome{label: label, keepConditions: true, gone: true}
 }
 
 // resourcesAre counts resources, with the verb.

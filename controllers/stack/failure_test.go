@@ -140,7 +140,7 @@ func TestCancel(t *testing.T) {
 	o.stop()
 	next := l.operate()
 	l.eventually(func(g gomega.Gomega) {
-		_, remembered := next.reconciler.memory.seen.Get(keyOf(s))
+		_, remembered := next.reconciler.cache.seen.Get(keyOf(s))
 		g.Expect(remembered).To(gomega.BeTrue())
 	})
 	if now := l.read(s); now.ResourceVersion != s.ResourceVersion || next.spent().ProviderCalls != 0 {
@@ -242,7 +242,7 @@ func TestRemainsOf(t *testing.T) {
 		{"the first plan of all", nil, record(state.PlanPlanned, digestB, b, same), digestA, ""},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
-			if got := remainsOf(c.current, c.next, c.given); got != c.want {
+			if got := resumedApproval(c.current, c.next, c.given); got != c.want {
 				t.Errorf("%q, want %q", got, c.want)
 			}
 		})
@@ -276,7 +276,7 @@ func TestInterrupts(t *testing.T) {
 				s := stackAt(1)
 				s.Spec.Timeout = &metav1.Duration{Duration: time.Minute}
 				r, n := New(Reconciler{}), &run{scope: &scope{stack: s}}
-				working, done := r.working(ctx, n)
+				working, done := r.runContext(ctx, n)
 				c.end(n, stop)
 				<-working.Done()
 				if why := context.Cause(working); !errors.Is(why, c.why) {
@@ -299,7 +299,7 @@ func TestInterrupts(t *testing.T) {
 	t.Run("an operator that has ended begins nothing", func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		stop()
-		working, done := New(Reconciler{}).working(ctx, &run{scope: &scope{stack: stackAt(1)}})
+		working, done := New(Reconciler{}).runContext(ctx, &run{scope: &scope{stack: stackAt(1)}})
 		defer done()
 		if why := context.Cause(working); !errors.Is(why, apply.ErrHandOver) {
 			t.Errorf("it ends because of %v", why)

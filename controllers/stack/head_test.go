@@ -66,8 +66,8 @@ func TestStatusIsBounded(t *testing.T) {
 	plan := &v1alpha1.StackPlan{Digest: digestA, Text: "+20000 ~0 ±0 -0", Decision: v1alpha1.PlanPending}
 	failed := &model.Error{Kind: model.ProviderError, Class: model.ClassTransient, Message: long, NodeID: long}
 	for _, o := range []outcome{
-		refused(failed, stageRun), refused(failed, stageDestroy), refused(&model.Error{Kind: model.LockError, Message: long}, stageRun),
-		refused(&model.Error{Kind: model.LanguageError, Class: model.ClassUser, Message: long, Line: 1, Col: 900, Source: long}, stagePlan),
+		errorOutcome(failed, stageRun), errorOutcome(failed, stageDestroy), errorOutcome(&model.Error{Kind: model.LockError, Message: long}, stageRun),
+		errorOutcome(&model.Error{Kind: model.LanguageError, Class: model.ClassUser, Message: long, Line: 1, Col: 900, Source: long}, stagePlan),
 		waiting(verdictMismatch, plan, approvalToken(long), ""), waiting(verdictSpent, plan, digestA, digestB), blocked("X", long+listed(ids)),
 		waiting(verdictEarly, plan, digestB, digestA), steady(1, []string{long, long}), applied(1, []string{long}, plan.Text),
 		unfinished(plan.Text, []string{long, long}),
@@ -75,7 +75,7 @@ func TestStatusIsBounded(t *testing.T) {
 		found := findings{plan: plan, request: request.Token(long), approval: &handledApproval{
 			digest: approvalToken(long), early: &v1alpha1.EarlyApproval{Digest: digestB, Since: metav1.NewTime(noon)},
 		}}
-		next := settle(v1alpha1.StackStatus{}, stackAt(1), found, o, noon)
+		next := nextStatus(v1alpha1.StackStatus{}, stackAt(1), found, o, noon)
 		text, err := json.Marshal(next)
 		if err != nil || len(text) > 8<<10 {
 			t.Errorf("%s: a status of %d bytes (%v)", o.reason, len(text), err)

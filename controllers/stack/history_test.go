@@ -83,9 +83,9 @@ func TestHistoryFitsTheStatusWrite(t *testing.T) {
 		atLeast int
 	}{
 		{"a success shows all", steady(1, nil), 15},
-		{"a long failure takes the room of the oldest", refused(&model.Error{Kind: model.ProviderError, Message: long, NodeID: long}, stageRun), v1alpha1.DefaultHistoryLimit},
+		{"a long failure takes the room of the oldest", errorOutcome(&model.Error{Kind: model.ProviderError, Message: long, NodeID: long}, stageRun), v1alpha1.DefaultHistoryLimit},
 	} {
-		next := settle(v1alpha1.StackStatus{}, stack, found, c.outcome, noon)
+		next := nextStatus(v1alpha1.StackStatus{}, stack, found, c.outcome, noon)
 		if text, err := json.Marshal(next); err != nil || len(text) > 8<<10 || len(next.History) < c.atLeast {
 			t.Errorf("%s: %d runs in %d bytes, %v", c.reason, len(next.History), len(text), err)
 		}

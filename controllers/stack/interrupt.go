@@ -26,10 +26,10 @@ var (
 	errTooLong   = errors.New("the run took longer than spec.timeout")
 )
 
-// working is what a run works in. The operator's end hands the run over: nothing is undone
+// runContext is what a run works in. The operator's end hands the run over: nothing is undone
 // and another operator goes on (EX-37). A request to cancel it and the end of its time are
 // interrupts, after which the failure mode counts (EX-36). Whichever comes first is why.
-func (r *Reconciler) working(ctx context.Context, n *run) (working context.Context, done func()) {
+func (r *Reconciler) runContext(ctx context.Context, n *run) (working context.Context, done func()) {
 	working, n.interrupt = context.WithCancelCause(context.WithoutCancel(ctx))
 	if ctx.Err() != nil {
 		n.interrupt(apply.ErrHandOver)
@@ -71,16 +71,16 @@ func (n *run) failed(err error, at stage, result *engine.Result) outcome {
 	case n.interrupted(err, errTooLong):
 		return n.tooLong(err, report)
 	}
-	o := refused(err, at)
-	o.lost = lockLost(err, report)
+	o := errorOutcome(err, at)
+	o.lockLost = lockLost(err, report)
 	if n.verdict.approved() && o.reason == v1alpha1.ReasonPlanDrifted {
 		o.abnormal = append(o.abnormal, condition.Because(v1alpha1.ConditionApprovalRequired, v1alpha1.ReasonPlanDrifted,
 			"the approved plan is out of date; a plan with other changes needs its own approval"))
 	}
 	if o.reason == v1alpha1.ReasonApplyHalted {
-		o = o.because(n.reasonOfFailure(report))
+		o = o.withReason(n.reasonOfFailure(report))
 	}
-	return o.with(aftermath(report) + wayOn(o.again, n.started && n.verdict.approved()))
+	return o.withSuffix(rollbackSummary(report) + retryHint(o.requeue, n.started && n.verdict.approved()))
 }
 
 // reasonOfFailure says what became of what a failed run did (operator.md 1.3). What comes
@@ -101,7 +101,7 @@ func (n *run) reasonOfFailure(report *apply.Report) string {
 // cancelled is the outcome of a run that somebody cancelled: it is not begun again before
 // something changes or is asked for.
 func (n *run) cancelled(err error, report *apply.Report) outcome {
-	return cancellation(describe(err)).with(aftermath(report))
+	return cancellation(describe(err)).withSuffix(rollbackSummary(report))
 }
 
 func cancellation(detail string) outcome {
@@ -136,13 +136,13 @@ func (r *Reconciler) finishCancellation(ctx context.Context, sc *scope) outcome 
 	}
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Info("waiting for the lock of a cancelled run", "error", err.Error())
-		return outcome{label: labelRetry, kept: true, again: retry.Poll}
+		return outcome{label: labelRetry, keepConditions: true, requeue: retry.Poll}
 	}
 	sc.found.request = sc.requests[v1alpha1.RequestReconcile].Token // it may be what started the run
 	sc.found.answers = append(sc.found.answers, request.Answer{Kind: v1alpha1.RequestCancel, Token: sc.requests[v1alpha1.RequestCancel].Token})
 	o := cancellation("the run ended without a result; what it had not rolled back stays")
-	o.lost = true                        // a result that another process wrote meanwhile stands
-	o.again, o.concluded = retry.Soon, 0 // the source may have changed since
+	o.lockLost = true                      // a result that another process wrote meanwhile stands
+	o.requeue, o.concluded = retry.Soon, 0 // the source may have changed since
 	return o
 }
 
@@ -161,9 +161,9 @@ func (sc *scope) staysCancelled() bool {
 func (n *run) tooLong(err error, report *apply.Report) outcome {
 	o := outcome{
 		label: labelRetry, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonTimeout,
-		message:  clip.Message(fmt.Sprintf("not done within %s, the spec.timeout; it is tried again: %s", runTimeout(&n.scope.stack.Spec), said(err))),
-		abnormal: condition.True(v1alpha1.ConditionReconciling), failed: &retry.Failure{Class: model.ClassTransient}, again: retry.Backoff,
+		message:  clip.Message(fmt.Sprintf("not done within %s, the spec.timeout; it is tried again: %s", runTimeout(&n.scope.stack.Spec), errorLine(err))),
+		abnormal: condition.True(v1alpha1.ConditionReconciling), failed: &retry.Failure{Class: model.ClassTransient}, requeue: retry.Backoff,
 	}
 	o.event = notice.Warning(o.reason, "Reconcile", o.message)
-	return o.with(aftermath(report))
+	return o.withSuffix(rollbackSummary(report))
 }

@@ -247,7 +247,7 @@ func TestBookkeepingThatFails(t *testing.T) {
 			t.Errorf("%s: echo %q, plan %+v, state %+v", c.reason, s.Status.LastHandledApproval, s.Status.Plan, s.Status.State)
 		}
 		l.eventually(func(g gomega.Gomega) {
-			_, remembered := o.reconciler.memory.seen.Get(keyOf(s))
+			_, remembered := o.reconciler.cache.seen.Get(keyOf(s))
 			g.Expect(remembered).To(gomega.BeTrue())
 		})
 		snapshot, err := l.direct().Load(t.Context(), l.partitionID(s))

@@ -58,7 +58,7 @@ func TestLateWriteIsTold(t *testing.T) {
 			report := apply.NewReport()
 			report.Late = c.late
 			n := &run{scope: &scope{stack: stackAt(1)}, lock: &runLock{handle: fencedHandle{}}}
-			r.tellLate(t.Context(), n, &engine.Result{Report: report}, lost)
+			r.reportLateWrites(t.Context(), n, &engine.Result{Report: report}, lost)
 			var events eventsv1.EventList
 			if err := r.Client.List(t.Context(), &events); err != nil {
 				t.Fatal(err)
@@ -136,7 +136,7 @@ func TestLateWriteOfAnyName(t *testing.T) {
 		for i := range 200 {
 			report.Late = append(report.Late, fmt.Sprintf("s:local.File:%03d", i))
 		}
-		r.tellLate(t.Context(), &run{scope: &scope{stack: s}, lock: &runLock{handle: fencedHandle{}}}, &engine.Result{Report: report}, nil)
+		r.reportLateWrites(t.Context(), &run{scope: &scope{stack: s}, lock: &runLock{handle: fencedHandle{}}}, &engine.Result{Report: report}, nil)
 		if notes := l.events(s, v1alpha1.EventLateWrite); len(notes) != 1 {
 			t.Errorf("%s: %q", c.reason, notes)
 		}
@@ -148,8 +148,8 @@ func TestLateWriteOfAnyName(t *testing.T) {
 func TestOutcomeOfALostRun(t *testing.T) {
 	for kind, lost := range map[model.Kind]bool{model.LeaseLostError: true, model.FencedWriteError: true, model.ProviderError: false} {
 		n := &run{scope: &scope{stack: stackAt(1)}}
-		if o := n.failed(model.Errorf(kind, model.ClassTransient, "no"), stageRun, nil); o.lost != lost {
-			t.Errorf("%s: lost %t", kind, o.lost)
+		if o := n.failed(model.Errorf(kind, model.ClassTransient, "no"), stageRun, nil); o.lockLost != lost {
+			t.Errorf("%s: lost %t", kind, o.lockLost)
 		}
 	}
 }
@@ -172,8 +172,8 @@ func TestLostRunLeavesTheNextHoldersStatus(t *testing.T) {
 		if err := c.Status().Update(t.Context(), winner); err != nil {
 			t.Fatal(err)
 		}
-		o := refused(model.Errorf(model.LeaseLostError, model.ClassTransient, "the lock was lost"), stageRun)
-		o.lost = lost
+		o := errorOutcome(model.Errorf(model.LeaseLostError, model.ClassTransient, "the lock was lost"), stageRun)
+		o.lockLost = lost
 		written, err := r.writeOutcome(t.Context(), &scope{stack: loser}, o)
 		if written == lost || (err != nil) != lost {
 			t.Errorf("lost %t: written %t, %v", lost, written, err)

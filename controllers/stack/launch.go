@@ -33,7 +33,7 @@ func (r *Reconciler) schedule(ctx context.Context, n *run, execute func(context.
 	}
 	sc.found.request = "" // answered by the run
 	o := outcome{
-		label: labelQueued, ready: metav1.ConditionUnknown, reason: v1alpha1.ReasonProgressing, again: retry.Slot,
+		label: labelQueued, ready: metav1.ConditionUnknown, reason: v1alpha1.ReasonProgressing, requeue: retry.Slot,
 		message:  "plan " + sc.found.plan.Text + " waits for a run slot; it starts when other runs have ended",
 		abnormal: condition.True(v1alpha1.ConditionReconciling), waitsFor: v1alpha1.WaitingFor{Kind: v1alpha1.WaitRunSlot},
 	}
@@ -48,7 +48,7 @@ func (r *Reconciler) schedule(ctx context.Context, n *run, execute func(context.
 func (r *Reconciler) launch(ctx context.Context, n *run) bool {
 	sc := n.scope
 	return r.runner.Go(ctrl.LoggerFrom(ctx), sc.key(), n, func(ctx context.Context) (ctrl.Result, error) {
-		defer sc.room.leave()
+		defer sc.memory.release()
 		defer r.showProgress(ctx, n)()
 		return r.finish(ctx, sc, n.executeRecovering(ctx))
 	})
@@ -65,15 +65,15 @@ func (n *run) executeRecovering(ctx context.Context) (o outcome) {
 		n.lock.abandon()
 		n.log.Stop()
 		ctrl.LoggerFrom(ctx).Error(nil, "a run panicked", "panic", n.scope.session.Scrub(fmt.Sprint(p)), "stacktrace", string(debug.Stack()))
-		o = refused(model.Errorf(model.AtlantideError, model.ClassUnknown,
+		o = errorOutcome(model.Errorf(model.AtlantideError, model.ClassUnknown,
 			"the run hit an internal error, which is in the operator's log; what is left is planned again when its lock expires"), stageRun)
 	}()
 	return n.execute(ctx)
 }
 
-// attend is the reconcile of a Stack whose run is going on. It handles requests and shows what
+// reconcileDuringRun is the reconcile of a Stack whose run is going on. It handles requests and shows what
 // has to wait for the run. The run's gate stops it before its next phase if its head moved (AP-38).
-func (r *Reconciler) attend(ctx context.Context, sc *scope) (ctrl.Result, error) {
+func (r *Reconciler) reconcileDuringRun(ctx context.Context, sc *scope) (ctrl.Result, error) {
 	r.Metrics.Reconciles.WithLabelValues(labelRunning).Inc()
 	n := sc.active
 	if uid := types.UID(n.record.Head.UID); uid != sc.stack.UID {
@@ -83,20 +83,20 @@ func (r *Reconciler) attend(ctx context.Context, sc *scope) (ctrl.Result, error)
 	r.reportMalformedApproval(sc)
 	r.handleRequests(ctx, sc)
 	epoch := n.epoch.Load()
-	err := r.amend(ctx, sc.stack, func(status *v1alpha1.StackStatus) {
+	err := r.patchStatus(ctx, sc.stack, func(status *v1alpha1.StackStatus) {
 		status.Requests = request.Echo(status.Requests, sc.found.answers, r.Now())
 		if showsLock(status, epoch) {
-			status.WaitingFor = waitingFor(status.WaitingFor, n.delays(sc), r.Now())
+			status.WaitingFor = waitingFor(status.WaitingFor, n.deferredChange(sc), r.Now())
 		}
 	})
-	if err == nil && sc.unrecorded {
+	if err == nil && sc.retryBookkeeping {
 		return ctrl.Result{RequeueAfter: r.Jitter(retry.PollDelay)}, nil
 	}
 	return ctrl.Result{}, client.IgnoreNotFound(err)
 }
 
-// delays names the change of a Stack that waits for the end of the run, if there is one.
-func (n *run) delays(now *scope) v1alpha1.WaitingFor {
+// deferredChange names the change of a Stack that waits for the end of the run, if there is one.
+func (n *run) deferredChange(now *scope) v1alpha1.WaitingFor {
 	w := v1alpha1.WaitingFor{Kind: v1alpha1.WaitRun, Name: strconv.FormatInt(n.epoch.Load(), 10)}
 	switch {
 	case n.operation != operationDestroy && !now.stack.DeletionTimestamp.IsZero():

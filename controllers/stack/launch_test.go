@@ -103,12 +103,12 @@ func TestLongRunsDelayNobody(t *testing.T) {
 	for _, s := range stacks {
 		l.Expect(l.read(s).Status.Lock).NotTo(gomega.BeNil())
 	}
-	l.Expect(o.reconciler.needs.budget.Reserved()).NotTo(gomega.BeZero(), "runs keep their memory")
+	l.Expect(o.reconciler.memoryPool.budget.Reserved()).NotTo(gomega.BeZero(), "runs keep their memory")
 	slow.clock.Step(time.Minute)
 	for _, s := range stacks {
 		l.Expect(l.applied(s).Status.LastApplied.Time.Sub(noon)).To(gomega.Equal(time.Hour))
 	}
-	l.eventually(func(g gomega.Gomega) { g.Expect(o.reconciler.needs.budget.Reserved()).To(gomega.BeZero()) })
+	l.eventually(func(g gomega.Gomega) { g.Expect(o.reconciler.memoryPool.budget.Reserved()).To(gomega.BeZero()) })
 }
 
 func TestNamespaceCannotTakeAllSlots(t *testing.T) {

@@ -208,7 +208,7 @@ func (o *operator) caughtUp(s *v1alpha1.Stack) {
 	o.Helper()
 	o.cached(s)
 	o.eventually(func(g gomega.Gomega) {
-		seen, remembered := o.reconciler.memory.seen.Get(keyOf(s))
+		seen, remembered := o.reconciler.cache.seen.Get(keyOf(s))
 		g.Expect(remembered && seen.UID == string(s.UID) && seen.Generation == s.Generation).To(gomega.BeTrue()) // not how it ended before
 	})
 }

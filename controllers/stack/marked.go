@@ -12,17 +12,17 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// stillSteady is the first look of a process at a Stack that status shows as steady: one
+// steadyAfterRestart is the first look of a process at a Stack that status shows as steady: one
 // compile and one indexed query tell whether it still is, with no state read and no plan
 // made. Whatever is not certain is planned, which finds everything else and says what is
 // wrong; so is every Stack that reads secrets or data, which the mark is never set for.
-func (r *Reconciler) stillSteady(ctx context.Context, sc *scope) (outcome, bool) {
-	if !r.memory.meet(sc.key()) || !sc.saidSteady() {
+func (r *Reconciler) steadyAfterRestart(ctx context.Context, sc *scope) (outcome, bool) {
+	if !r.cache.firstVisit(sc.key()) || !sc.statusIsSteady() {
 		return outcome{}, false
 	}
 	c, err := r.resolve(ctx, sc)
-	if waits(err) {
-		return refused(err, stagePlan), true
+	if isMemoryWait(err) {
+		return errorOutcome(err, stagePlan), true
 	}
 	if err != nil {
 		return outcome{}, false
@@ -42,9 +42,9 @@ func (r *Reconciler) stillSteady(ctx context.Context, sc *scope) (outcome, bool)
 	return steady(sc.stack.Status.State.Resources, nil), true
 }
 
-// saidSteady reports whether status shows this generation as applied, with no run, no plan
+// statusIsSteady reports whether status shows this generation as applied, with no run, no plan
 // and no approval that anything may still come of.
-func (sc *scope) saidSteady() bool {
+func (sc *scope) statusIsSteady() bool {
 	status := &sc.stack.Status
 	return meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionReady) && readyReason(status) == v1alpha1.ReasonApplied &&
 		status.ObservedGeneration == sc.stack.Generation && status.Artifact != nil && shownPartition(sc.stack) != "" &&
@@ -52,9 +52,9 @@ func (sc *scope) saidSteady() bool {
 		status.LastHandledApproval == sc.approval && status.EarlyApproval == nil
 }
 
-// mark leaves for the next process what a plan with nothing to do found out. Without it that
+// markApplied leaves for the next process what a plan with nothing to do found out. Without it that
 // one plans once more.
-func (r *Reconciler) mark(ctx context.Context, sc *scope, p *plan.Plan) {
+func (r *Reconciler) markApplied(ctx context.Context, sc *scope, p *plan.Plan) {
 	if err := r.Engine.Remember(ctx, sc.partition(), r.Store, r.markOwner(sc), p); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot mark what is recorded as applied")
 	}

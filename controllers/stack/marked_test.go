@@ -112,7 +112,7 @@ func TestSaidSteady(t *testing.T) {
 			}
 			setReady(sc, metav1.ConditionTrue, v1alpha1.ReasonApplied)
 			c.change(sc)
-			if got := sc.saidSteady(); got != c.want {
+			if got := sc.statusIsSteady(); got != c.want {
 				t.Errorf("%v, want %v", got, c.want)
 			}
 		})

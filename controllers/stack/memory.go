@@ -12,21 +12,21 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/version"
 )
 
-// memory remembers, per Stack, what its last conclusive reconcile saw, so that an
+// reconcileCache remembers, per Stack, what its last conclusive reconcile saw, so that an
 // unchanged Stack costs nothing, and what was told about it, so that nothing is told
 // twice. Losing it costs one compile and one query, or one plan; nothing is ever right
 // because of it (O-14).
-type memory struct {
-	seen observation.Cache[fingerprint]
-	told notice.Ledger
-	met  observation.Cache[struct{}] // was looked at by this process
+type reconcileCache struct {
+	seen    observation.Cache[fingerprint]
+	events  notice.Ledger
+	visited observation.Cache[struct{}] // was looked at by this process
 	// purged is what was answered of the last request to purge. Its echo in status may not
 	// be written yet, or a part of the request may have to be tried again.
-	purged observation.Cache[answers]
+	purged observation.Cache[purgeProgress]
 }
 
-// answers are the parts of a request to purge that were answered.
-type answers struct {
+// purgeProgress are the parts of a request to purge that were answered.
+type purgeProgress struct {
 	request string
 	parts   [maxPurged]bool
 }
@@ -73,32 +73,32 @@ func (c conclusion) readsState() bool { return c != concludedUnread }
 func (c conclusion) stalled() bool { return c == concludedStalled || c == concludedUnread }
 
 // drop ends the memory of a Stack that is gone.
-func (m *memory) drop(key types.NamespacedName) {
+func (m *reconcileCache) drop(key types.NamespacedName) {
 	m.seen.Forget(key)
-	m.told.Forget(key)
-	m.met.Forget(key)
+	m.events.Forget(key)
+	m.visited.Forget(key)
 	m.purged.Forget(key)
 }
 
 // answered reports whether a part of a request to purge was answered.
-func (m *memory) answered(key types.NamespacedName, request string, part int) bool {
+func (m *reconcileCache) answered(key types.NamespacedName, request string, part int) bool {
 	last, _ := m.purged.Get(key)
 	return last.request == request && last.parts[part]
 }
 
 // answer keeps that a part of a request to purge was answered; only the last request counts.
-func (m *memory) answer(key types.NamespacedName, request string, part int) {
+func (m *reconcileCache) answer(key types.NamespacedName, request string, part int) {
 	last, _ := m.purged.Get(key)
 	if last.request != request {
-		last = answers{request: request}
+		last = purgeProgress{request: request}
 	}
 	last.parts[part] = true
 	m.purged.Put(key, last)
 }
 
-// meet reports whether a Stack is looked at for the first time.
-func (m *memory) meet(key types.NamespacedName) bool {
-	_, met := m.met.Get(key)
-	m.met.Put(key, struct{}{})
+// firstVisit reports whether a Stack is looked at for the first time.
+func (m *reconcileCache) firstVisit(key types.NamespacedName) bool {
+	_, met := m.visited.Get(key)
+	m.visited.Put(key, struct{}{})
 	return !met
 }

@@ -20,13 +20,13 @@ const maxSourceLine = 160
 func describe(err error) string {
 	var e *model.Error
 	if !errors.As(err, &e) {
-		return clip.Message(said(err))
+		return clip.Message(errorLine(err))
 	}
-	text, excerpt := said(err), ""
+	text, excerpt := errorLine(err), ""
 	if e.Line > 0 && e.Source != "" {
 		line, column := e.Excerpt(maxSourceLine)
 		excerpt = "\n  " + line + "\n  " + strings.Repeat(" ", column) + "^"
-		text = said(e)
+		text = errorLine(e)
 		if e.File != "" {
 			text = safetext.Name(e.File) + ": " + text
 		}
@@ -50,7 +50,7 @@ func alsoFailed(list []*model.Error) string {
 	var text strings.Builder
 	shown := min(len(list), maxAlso)
 	for _, e := range list[:shown] {
-		text.WriteString("\n- " + clip.To(said(e), maxAlsoText))
+		text.WriteString("\n- " + clip.To(errorLine(e), maxAlsoText))
 	}
 	return text.String() + more(len(list)-shown)
 }
@@ -62,9 +62,9 @@ func more(n int) string {
 	return fmt.Sprintf("\n(and %d more)", n)
 }
 
-// said is the text of an error on one line: the lines of a message are those that this
+// errorLine is the text of an error on one line: the lines of a message are those that this
 // package makes.
-func said(err error) string { return safetext.Line(advised(err)) }
+func errorLine(err error) string { return safetext.Line(tenantMessage(err)) }
 
 // nameOf is a name of others, by which no two look the same, of at most limit bytes.
 func nameOf(name string, limit int) string { return clip.To(safetext.Name(name), limit) }

@@ -28,23 +28,23 @@ type outcome struct {
 
 	// ready is the status of Ready; "" leaves Ready as it is, kept leaves all
 	// conditions so.
-	ready    metav1.ConditionStatus
-	kept     bool
-	reason   string
-	message  string
-	abnormal []condition.Condition // beside Ready; without a reason and message they repeat those above
-	waitsFor v1alpha1.WaitingFor   // without a reason it takes the one above
+	ready          metav1.ConditionStatus
+	keepConditions bool
+	reason         string
+	message        string
+	abnormal       []condition.Condition // beside Ready; without a reason and message they repeat those above
+	waitsFor       v1alpha1.WaitingFor   // without a reason it takes the one above
 
 	// run is set alone: the reconcile goes on in the runner, and comes to its outcome there.
 	run *run
 
 	failed    *retry.Failure // counts as a failed try
-	again     retry.When
+	requeue   retry.When
 	delay     time.Duration // what again comes to; set by finish
 	concluded conclusion    // what an unchanged fingerprint may skip; 0 = nothing
 	event     *notice.Notice
 	gone      bool // there is no object any more to write to
-	lost      bool // the run behind it lost its lock: what is in status may be the next holder's
+	lockLost  bool // the run behind it lost its lock: what is in status may be the next holder's
 }
 
 // Labels of atlantide_reconcile_total.
@@ -75,17 +75,17 @@ const (
 	stageDestroy              // of a deleted Stack, planning included
 )
 
-// refused turns an error into the outcome that its kind and class ask for (engine.md
+// errorOutcome turns an error into the outcome that its kind and class ask for (engine.md
 // 4.10): a user's error stalls until something changes, everything else is tried again.
-func refused(err error, at stage) outcome {
-	if e, ok := errors.AsType[*noRoomError](err); ok {
-		return waitsForRoom(e, at)
+func errorOutcome(err error, at stage) outcome {
+	if e, ok := errors.AsType[*memoryWaitError](err); ok {
+		return waitingForMemory(e, at)
 	}
 	reason, kind := reasonOf(err, at)
 	switch {
 	case errors.Is(err, state.ErrPlanApplying), reason == v1alpha1.ReasonLeaseHeld:
 		return outcome{
-			label: labelLocked, reason: v1alpha1.ReasonLeaseHeld, message: describe(err), again: retry.Poll,
+			label: labelLocked, reason: v1alpha1.ReasonLeaseHeld, message: describe(err), requeue: retry.Poll,
 			abnormal: condition.True(v1alpha1.ConditionReconciling, v1alpha1.ConditionLocked), waitsFor: v1alpha1.WaitingFor{Kind: v1alpha1.WaitLock},
 		}
 	case errors.Is(err, state.ErrStalePlan), kind == model.PlanDriftError:
@@ -94,18 +94,18 @@ func refused(err error, at stage) outcome {
 		return conflicting(err, reason)
 	case kind == model.InterruptedRunError:
 		return outcome{
-			label: labelRetry, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonProgressing, again: retry.Now,
-			message: clip.Message("handed over while the operator stops; the rest is planned again: " + said(err)), abnormal: condition.True(v1alpha1.ConditionReconciling),
+			label: labelRetry, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonProgressing, requeue: retry.Now,
+			message: clip.Message("handed over while the operator stops; the rest is planned again: " + errorLine(err)), abnormal: condition.True(v1alpha1.ConditionReconciling),
 		}
 	}
 	o := outcome{
 		label: labelRetry, ready: metav1.ConditionFalse, reason: reason, message: describe(err),
 		abnormal: condition.True(v1alpha1.ConditionReconciling),
 		failed:   &retry.Failure{Class: model.ClassOf(err), Node: nodeOf(err), RetryAfter: retryAfter(err)},
-		again:    retry.Backoff,
+		requeue:  retry.Backoff,
 	}
 	if o.failed.Stalls() && reason != v1alpha1.ReasonStateUnavailable {
-		o.label, o.abnormal, o.again, o.concluded = labelStalled, condition.True(v1alpha1.ConditionStalled), retry.Never, concludedStalled
+		o.label, o.abnormal, o.requeue, o.concluded = labelStalled, condition.True(v1alpha1.ConditionStalled), retry.Never, concludedStalled
 	}
 	if reason == v1alpha1.ReasonPolicyViolation {
 		o.abnormal = append(o.abnormal, condition.True(v1alpha1.ConditionPolicyViolated)...)
@@ -117,8 +117,8 @@ func refused(err error, at stage) outcome {
 	return o
 }
 
-// because is the outcome under another reason.
-func (o outcome) because(reason string) outcome {
+// withReason is the outcome under another reason.
+func (o outcome) withReason(reason string) outcome {
 	o.reason = reason
 	if o.event != nil {
 		event := *o.event
@@ -128,16 +128,16 @@ func (o outcome) because(reason string) outcome {
 	return o
 }
 
-// with is the outcome with more to say at the end of its message.
-func (o outcome) with(more string) outcome {
+// withSuffix is the outcome with more to say at the end of its message.
+func (o outcome) withSuffix(more string) outcome {
 	if more == "" {
 		return o
 	}
-	return o.saying(clip.To(o.message, clip.MaxMessage-len(more)) + more)
+	return o.withMessage(clip.To(o.message, clip.MaxMessage-len(more)) + more)
 }
 
-// saying is the outcome with another message.
-func (o outcome) saying(message string) outcome {
+// withMessage is the outcome with another message.
+func (o outcome) withMessage(message string) outcome {
 	o.message = message
 	if o.event != nil {
 		event := *o.event
@@ -150,39 +150,41 @@ func (o outcome) saying(message string) outcome {
 // scrubbed is the outcome of a failure without any secret that the reconcile read: the text
 // of others may repeat what they were called with (EX-41).
 func (sc *scope) scrubbed(o outcome) outcome {
-	if sc.session == nil || !o.quotes() {
+	if sc.session == nil || !o.mayQuoteProvider() {
 		return o
 	}
 	o.abnormal = slices.Clone(o.abnormal)
 	for i := range o.abnormal {
 		o.abnormal[i].Message = sc.session.Scrub(o.abnormal[i].Message)
 	}
-	return o.saying(clip.Message(sc.session.Scrub(o.message)))
+	return o.withMessage(clip.Message(sc.session.Scrub(o.message)))
 }
 
-// quotes reports whether the message of an outcome may hold what a provider said.
-func (o outcome) quotes() bool {
+// mayQuoteProvider reports whether the message of an outcome may hold what a provider said.
+func (o outcome) mayQuoteProvider() bool {
 	return o.failed != nil || o.label == labelRetry || o.reason == v1alpha1.ReasonCancelled
 }
 
-// notWritten is the outcome of a change of the Stack itself that the API server did not
+// patchFailed is the outcome of a change of the Stack itself that the API server did not
 // take. A conflict only says that the cache was behind.
-func notWritten(err error, at stage) outcome {
+func patchFailed(err error, at stage) outcome {
 	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
-		return lookAgain()
+		return requeueSoon()
 	}
-	return refused(err, at)
+	return errorOutcome(err, at)
 }
 
-// lookAgain is the outcome of a reconcile that was overtaken: it says nothing.
-func lookAgain() outcome { return outcome{label: labelReplan, kept: true, again: retry.Soon} }
+// requeueSoon is the outcome of a reconcile that was overtaken: it says nothing.
+func requeueSoon() outcome {
+	return outcome{label: labelReplan, keepConditions: true, requeue: retry.Soon}
+}
 
 // conflicting is the outcome of a name or a state that belongs to somebody else. Only a
 // change mends it, but one of the other's: it is looked at again by itself.
 func conflicting(err error, reason string) outcome {
 	o := outcome{
 		label: labelStalled, ready: metav1.ConditionFalse, reason: reason, message: describe(err),
-		abnormal: condition.True(v1alpha1.ConditionStalled), failed: &retry.Failure{Class: model.ClassUser}, again: retry.Interval,
+		abnormal: condition.True(v1alpha1.ConditionStalled), failed: &retry.Failure{Class: model.ClassUser}, requeue: retry.Interval,
 	}
 	o.event = notice.Warning(o.reason, "Reconcile", o.message)
 	return o
@@ -193,7 +195,7 @@ func conflicting(err error, reason string) outcome {
 func replanned(err error) outcome {
 	return outcome{
 		label: labelReplan, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonPlanDrifted, message: describe(err),
-		abnormal: condition.True(v1alpha1.ConditionReconciling), failed: &retry.Failure{Class: model.ClassTransient}, again: retry.Now,
+		abnormal: condition.True(v1alpha1.ConditionReconciling), failed: &retry.Failure{Class: model.ClassTransient}, requeue: retry.Now,
 	}
 }
 
@@ -273,7 +275,7 @@ func steady(resources int32, warnings []string) outcome {
 	o := outcome{
 		label: labelSteady, ready: metav1.ConditionTrue, reason: v1alpha1.ReasonApplied,
 		message: counted(int(resources), "resource") + " as declared",
-		again:   retry.Interval, concluded: concludedSteady,
+		requeue: retry.Interval, concluded: concludedSteady,
 	}
 	switch n := len(warnings); {
 	case n == 1:
@@ -289,7 +291,7 @@ func steady(resources int32, warnings []string) outcome {
 // read. The plan is empty then (PL-4), but nobody knows whether the resources are as declared.
 func (sc *scope) unlessSecretsMissing(o outcome) outcome {
 	if err := sc.session.Unresolved(); err != nil {
-		return refused(err, stagePlan).with("; the resources keep the values that they have")
+		return errorOutcome(err, stagePlan).withSuffix("; the resources keep the values that they have")
 	}
 	return o
 }
@@ -308,7 +310,7 @@ func applied(resources int32, warnings []string, text string) outcome {
 func waiting(v verdict, plan *v1alpha1.StackPlan, given, superseded string) outcome {
 	o := outcome{
 		label: labelWaiting, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonApprovalRequired,
-		abnormal: condition.True(v1alpha1.ConditionApprovalRequired), again: retry.Interval, concluded: concludedWaiting,
+		abnormal: condition.True(v1alpha1.ConditionApprovalRequired), requeue: retry.Interval, concluded: concludedWaiting,
 		waitsFor: v1alpha1.WaitingFor{Kind: v1alpha1.WaitApproval, Name: plan.Digest},
 	}
 	var b strings.Builder

@@ -27,7 +27,7 @@ func (r *Reconciler) bind(ctx context.Context, sc *scope) error {
 	if found, ok := errors.AsType[*state.ElsewhereError](err); ok && len(found.Own) > 0 {
 		// The store does not know which Stacks are gone. Once ended, an empty partition is no obstacle.
 		for i := range found.Own {
-			if _, err := r.vanished(ctx, &found.Own[i]); err != nil {
+			if _, err := r.endIfOwnerGone(ctx, &found.Own[i]); err != nil {
 				return err
 			}
 		}

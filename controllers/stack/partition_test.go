@@ -73,7 +73,7 @@ File("a", path="a.txt", content=p.result)
 	}
 	l.toldOnce(again, v1alpha1.EventReadopted)
 	l.Expect(l.events(again, v1alpha1.EventReadopted)).To(gomega.ConsistOf(gomega.HavePrefix("2 resources are managed again")))
-	if _, err := o.reconciler.forgetPartition(t.Context(), listed); err == nil {
+	if _, err := o.reconciler.purgePartition(t.Context(), listed); err == nil {
 		t.Error("a purge that had listed it as an orphan went on")
 	}
 	l.applied(l.edit(again, setConfig(config+`File("b", path="b.txt", content=p.result)`)))

@@ -56,7 +56,7 @@ func (r *Reconciler) plan(ctx context.Context, sc *scope) (*planned, error) {
 		return nil, err
 	}
 	sc.observe(snapshot)
-	if err := sc.room.set(ctx, sc, forPlan, recordSize(len(pl.compilation.Document.Nodes)+len(snapshot.Rows))); err != nil {
+	if err := sc.memory.set(ctx, sc, forPlan, recordSize(len(pl.compilation.Document.Nodes)+len(snapshot.Rows))); err != nil {
 		return nil, err
 	}
 	if sc.session, err = r.Secrets.Open(ctx, sc.stack, sc.partition()); err != nil {
@@ -100,11 +100,11 @@ func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) 
 	if sc.stack.Spec.Inputs != nil {
 		given = sc.stack.Spec.Inputs.Raw
 	}
-	of := evaluatedFrom(sc.stack.UID, from.Digest, given, r.Fuel, r.Memory, maxNodes)
-	c := r.compilations.recall(sc.key(), of)
+	of := newCompileKey(sc.stack.UID, from.Digest, given, r.Fuel, r.Memory, maxNodes)
+	c := r.compilations.get(sc.key(), of)
 	if c == nil {
 		compilation, err := r.evaluate(ctx, sc, from, inputs)
-		if waits(err) || tooLarge(err) {
+		if isMemoryWait(err) || isTooLarge(err) {
 			return nil, err
 		}
 		if err != nil && (ctx.Err() != nil || model.ClassOf(err) == model.ClassTransient) {
@@ -112,7 +112,7 @@ func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) 
 		}
 		c = &compiled{from.Digest, of, compilation, err}
 	}
-	if err := sc.room.set(ctx, sc, forCompilation, c.compilation.HeapSize()); err != nil {
+	if err := sc.memory.set(ctx, sc, forCompilation, c.compilation.HeapSize()); err != nil {
 		return nil, err
 	}
 	sc.compiled = c
@@ -136,12 +136,12 @@ func (r *Reconciler) evaluate(ctx context.Context, sc *scope, from *source.Tree,
 	}
 	defer leave()
 	r.Metrics.Compiles.Inc()
-	most := r.mostMemory()
-	for memory := min(max(r.needs.of(sc.key()).memoryFor(from.Digest), firstMemory), most); ; memory = min(2*memory, most) {
-		if err := sc.room.set(ctx, sc, forCompilation, 2*memory); err != nil {
+	most := r.evaluationLimit()
+	for memory := min(max(r.memoryPool.estimate(sc.key()).memoryFor(from.Digest), firstMemory), most); ; memory = min(2*memory, most) {
+		if err := sc.memory.set(ctx, sc, forCompilation, 2*memory); err != nil {
 			return nil, err
 		}
-		r.needs.change(sc.key(), func(n *need) { n.memory, n.memoryOf = memory, from.Digest })
+		r.memoryPool.updateEstimate(sc.key(), func(n *memoryEstimate) { n.memory, n.memoryOf = memory, from.Digest })
 		compilation, err := r.Engine.Compile(ctx,
 			engine.Source{Filename: from.Entrypoint, Text: from.Text()},
 			engine.CompileOptions{Inputs: inputs, Fuel: r.Fuel, Memory: memory, MaxNodes: maxNodes, Source: sourcetree.Texts(from.Files)})
@@ -190,7 +190,7 @@ func (sc *scope) observe(snapshot *state.Snapshot) {
 
 // planFailed is the outcome of a plan that could not be made.
 func (r *Reconciler) planFailed(sc *scope, err error) outcome {
-	o := refused(err, stagePlan)
+	o := errorOutcome(err, stagePlan)
 	if o.concluded == concludedStalled && !sc.loaded {
 		o.concluded = concludedUnread
 	}
@@ -207,7 +207,7 @@ func (r *Reconciler) record(ctx context.Context, sc *scope, pl *planned) (*state
 	if planstore.Covers(pl.current, record) {
 		return pl.current, nil
 	}
-	if approved := remainsOf(pl.current, record, sc.approval); approved != "" {
+	if approved := resumedApproval(pl.current, record, sc.approval); approved != "" {
 		record.CreatedBy = continuationOf + approved
 	}
 	if pl.compilation != nil {
@@ -258,41 +258,41 @@ func stackNames(c *ir.Compilation) []string {
 // be read as waiting any more.
 func (r *Reconciler) idle(ctx context.Context, sc *scope, pl *planned, record *state.PlanRecord) outcome {
 	o := sc.unlessSecretsMissing(steady(sc.found.state.Resources, sc.warnings))
-	r.mark(ctx, sc, pl.plan)
+	r.markApplied(ctx, sc, pl.plan)
 	waited := awaited(&sc.stack.Status)
 	if waited == "" && !r.Views.Outdated(ctx, sc.stack) {
 		return o
 	}
 	digest, err := pl.plan.ChangesetDigest()
 	if err != nil {
-		return refused(err, stagePlan)
+		return errorOutcome(err, stagePlan)
 	}
-	r.show(ctx, sc, planview.View{Digest: digest, Plan: pl.plan})
+	r.publishView(ctx, sc, planview.View{Digest: digest, Plan: pl.plan})
 	if record.Status == state.PlanApplied && record.ChangesetDigest == waited {
 		// It was applied, by an operator that died before it could say so.
 		sc.found.plan = planStatus(record, v1alpha1.PlanApplied)
 		sc.found.lastApplied = appliedStatus(record, metav1.NewTime(record.Updated), sc.found.state.Serial)
 		return o
 	}
-	sc.found.idle = !sc.unshown
+	sc.found.idle = !sc.viewPending
 	return o
 }
 
 // wait is the outcome of a plan that may not run yet.
 func (r *Reconciler) wait(ctx context.Context, sc *scope, pl *planned, record *state.PlanRecord, v verdict) outcome {
-	r.show(ctx, sc, planview.View{Digest: record.ChangesetDigest, Plan: pl.plan, Waiting: true})
+	r.publishView(ctx, sc, planview.View{Digest: record.ChangesetDigest, Plan: pl.plan, Waiting: true})
 	sc.found.plan = planStatus(record, v1alpha1.PlanPending)
 	superseded := sc.found.approval.superseded
 	if superseded == "" {
-		superseded = stillTold(&sc.stack.Status, sc.approval, record.ChangesetDigest)
+		superseded = supersededInStatus(&sc.stack.Status, sc.approval, record.ChangesetDigest)
 	}
 	o := waiting(v, sc.found.plan, approvalOf(sc.stack), superseded)
-	return o.with("; " + sc.howToRead())
+	return o.withSuffix("; " + sc.howToRead())
 }
 
-// stillTold is the digest of a superseded plan that status tells of: the same plan
+// supersededInStatus is the digest of a superseded plan that status tells of: the same plan
 // waits in its place under the same void approval.
-func stillTold(was *v1alpha1.StackStatus, given, digest string) string {
+func supersededInStatus(was *v1alpha1.StackStatus, given, digest string) string {
 	if awaited(was) == digest && given != digest && given == was.LastHandledApproval && readyReason(was) == v1alpha1.ReasonPlanDrifted {
 		return given
 	}

@@ -87,7 +87,7 @@ func (r *Reconciler) writeProgress(ctx context.Context, key types.NamespacedName
 	if err != nil {
 		return err
 	}
-	return r.amend(ctx, stack, func(status *v1alpha1.StackStatus) {
+	return r.patchStatus(ctx, stack, func(status *v1alpha1.StackStatus) {
 		if showsLock(status, n.epoch.Load()) {
 			status.Run = n.progress.status(n.record.Summary)
 		}

@@ -58,18 +58,18 @@ func (r *Reconciler) purge(ctx context.Context, sc *scope, req request.Request) 
 	list := asked == listRequest || strings.HasPrefix(asked, listRequest+":")
 	if list || len(ids) > maxPurged { // one answer for all
 		switch {
-		case r.memory.answered(sc.key(), subject, 0):
+		case r.cache.answered(sc.key(), subject, 0):
 		case list:
 			r.emit(sc.stack, notice.Normal(v1alpha1.EventOrphans, "Purge", clip.Message(r.orphansText(ctx, sc.stack.Namespace))))
 		default:
 			refuse("", fmt.Sprintf("%d partitions are asked for at once, more than the %d allowed; nothing is purged", len(ids), maxPurged))
 		}
-		r.memory.answer(sc.key(), subject, 0)
+		r.cache.answer(sc.key(), subject, 0)
 		ids = nil
 	}
 	var unfinished error
 	for i, id := range ids {
-		if r.memory.answered(sc.key(), subject, i) {
+		if r.cache.answered(sc.key(), subject, i) {
 			continue
 		}
 		id = strings.TrimSpace(id)
@@ -84,13 +84,13 @@ func (r *Reconciler) purge(ctx context.Context, sc *scope, req request.Request) 
 			unfinished = fmt.Errorf("purge partition %s: %w", clip.To(id, 64), err)
 			continue
 		}
-		r.memory.answer(sc.key(), subject, i)
+		r.cache.answer(sc.key(), subject, i)
 	}
 	if unfinished != nil {
 		return unfinished
 	}
 	sc.found.purge = token
-	r.memory.seen.Forget(sc.key()) // what it waits for may have come
+	r.cache.seen.Forget(sc.key()) // what it waits for may have come
 	return nil
 }
 
@@ -120,14 +120,14 @@ func (r *Reconciler) purgeAsked(ctx context.Context, namespace, id string) (stri
 	case p.Ended == state.EndedPurged:
 		return fmt.Sprintf("partition %s of Stack '%s' is purged already", id, p.Name), nil
 	}
-	ended, err := r.vanished(ctx, p)
+	ended, err := r.endIfOwnerGone(ctx, p)
 	if err != nil {
 		return "", err
 	}
 	if !ended {
 		return "", model.Errorf(model.StateError, model.ClassUser, "partition %s belongs to Stack '%s', which exists, and is not purged; delete that Stack first", id, p.Name)
 	}
-	return r.forgetPartition(ctx, p)
+	return r.purgePartition(ctx, p)
 }
 
 func noPartition(id string) error {
@@ -155,10 +155,10 @@ func (r *Reconciler) purgeFolder(ctx context.Context, namespace, id string) (str
 	return fmt.Sprintf("purged the folder %s, which no partition is recorded for: %s", id, filesText(files, bytes)), nil
 }
 
-// forgetPartition deletes all that an ended partition left: the Lease, the folder, then the record.
+// purgePartition deletes all that an ended partition left: the Lease, the folder, then the record.
 // Whatever is interrupted in between is begun again from what is left, since the record, by
 // which it is found, goes last.
-func (r *Reconciler) forgetPartition(ctx context.Context, p *state.Partition) (string, error) {
+func (r *Reconciler) purgePartition(ctx context.Context, p *state.Partition) (string, error) {
 	switch begun, err := r.Store.BeginPurge(ctx, p.ID, p.Serial); {
 	case err != nil:
 		return "", err

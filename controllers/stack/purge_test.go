@@ -233,8 +233,8 @@ func TestPurgeIsAnsweredOnce(t *testing.T) {
 		asksToPurge(c.asks)(s)
 		sc := r.newScope(s)
 		r.handleRequests(t.Context(), sc)
-		if echoed := sc.found.purge == request.Token(c.asks); echoed != c.echoed || sc.unrecorded == c.echoed {
-			t.Errorf("%s: echo %q, tried again: %t", c.reason, sc.found.purge, sc.unrecorded)
+		if echoed := sc.found.purge == request.Token(c.asks); echoed != c.echoed || sc.retryBookkeeping == c.echoed {
+			t.Errorf("%s: echo %q, tried again: %t", c.reason, sc.found.purge, sc.retryBookkeeping)
 		}
 		told := 0
 		for len(recorder.Events) > 0 {

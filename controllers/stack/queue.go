@@ -37,12 +37,12 @@ func (r *Reconciler) stackEvents() handler.Funcs {
 		CreateFunc: func(_ context.Context, e event.CreateEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 			class := fairqueue.Edit
 			if e.IsInInitialList {
-				class = r.leftOf(e.Object.(*v1alpha1.Stack))
+				class = r.startupClass(e.Object.(*v1alpha1.Stack))
 			}
 			enqueue(queue, class, e.Object)
 		},
 		UpdateFunc: func(_ context.Context, e event.UpdateEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-			if class, ok := r.wanted(e.ObjectOld, e.ObjectNew); ok {
+			if class, ok := r.updateClass(e.ObjectOld, e.ObjectNew); ok {
 				enqueue(queue, class, e.ObjectNew)
 			}
 		},
@@ -63,9 +63,9 @@ func enqueue(queue workqueue.TypedRateLimitingInterface[reconcile.Request], clas
 	queue.Add(request)
 }
 
-// wanted is what an update of a Stack asks for, if it does. The operator's own writes, to
+// updateClass is what an update of a Stack asks for, if it does. The operator's own writes, to
 // status and to the finalizer, ask for nothing (operator.md 4, case 31).
-func (r *Reconciler) wanted(was, is metav1.Object) (class fairqueue.Class, ok bool) {
+func (r *Reconciler) updateClass(was, is metav1.Object) (class fairqueue.Class, ok bool) {
 	if was.GetGeneration() != is.GetGeneration() || was.GetUID() != is.GetUID() || was.GetDeletionTimestamp().IsZero() != is.GetDeletionTimestamp().IsZero() {
 		return fairqueue.Edit, true
 	}
@@ -83,9 +83,9 @@ func lostFinalizer(was, is metav1.Object) bool {
 		is.GetDeletionTimestamp().IsZero()
 }
 
-// leftOf is what was asked for while no operator looked, as far as a Stack's status tells:
+// startupClass is what was asked for while no operator looked, as far as a Stack's status tells:
 // after a start, those whose user waits come first (operator.md 4, case 34).
-func (r *Reconciler) leftOf(s *v1alpha1.Stack) fairqueue.Class {
+func (r *Reconciler) startupClass(s *v1alpha1.Stack) fairqueue.Class {
 	if !s.DeletionTimestamp.IsZero() || s.Generation != s.Status.ObservedGeneration {
 		return fairqueue.Edit
 	}

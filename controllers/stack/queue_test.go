@@ -77,7 +77,7 @@ func TestLostFinalizer(t *testing.T) {
 		{"put there", with(nil, false), with(ours, false), false},
 		{"another one's", with([]string{"other", v1alpha1.Finalizer}, false), with(ours, false), false},
 	} {
-		if _, got := New(Reconciler{}).wanted(c.was, c.is); got != c.want {
+		if _, got := New(Reconciler{}).updateClass(c.was, c.is); got != c.want {
 			t.Errorf("%s: wanted %v", c.reason, got)
 		}
 	}

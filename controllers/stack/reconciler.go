@@ -95,12 +95,12 @@ type Reconciler struct {
 	Jitter func(time.Duration) time.Duration
 
 	status       *statuswriter.Writer[*v1alpha1.Stack, v1alpha1.StackStatus]
-	memory       *memory
+	cache        *reconcileCache
 	runner       *runner.Runner[*run]
 	requests     request.Table[*scope]
-	compilations *compilations
+	compilations *compileCache
 	evaluations  *fairqueue.Gate // takes all of a processor, so that no more are let in than there are
-	needs        *needs
+	memoryPool   *memoryPool
 }
 
 // Engine is the part of the engine's façade that a reconcile uses.
@@ -155,11 +155,11 @@ func New(r Reconciler) *Reconciler {
 		Status: func(s *v1alpha1.Stack) *v1alpha1.StackStatus { return &s.Status },
 	}
 	r.runner, r.requests = runner.New[*run](cmp.Or(r.RunSlots, DefaultRunSlots)), r.requestTable()
-	r.memory, r.compilations = &memory{}, newCompilations(keptCompilations)
+	r.cache, r.compilations = &reconcileCache{}, newCompileCache(compileCacheBytes)
 	r.evaluations = fairqueue.NewGate(max(2, runtime.GOMAXPROCS(0)))
-	r.needs = newNeeds(r.MemoryTotal, r.compilations, r.Now)
+	r.memoryPool = newMemoryPool(r.MemoryTotal, r.compilations, r.Now)
 	if r.Metrics != nil {
-		r.Metrics.Memory.needs.Store(r.needs)
+		r.Metrics.Memory.pool.Store(r.memoryPool)
 	}
 	return &r
 }
@@ -180,14 +180,14 @@ type scope struct {
 	warnings    []string         // about the configuration
 	session     *secrets.Session // nil until secrets were opened
 	loaded      bool             // state was read
-	room        *room            // that is reserved; nil = none
+	memory      *reservation     // that is reserved; nil = none
 	ran         bool             // a plan was started
 	survey      string           // of what a run left that ended without a word; "" without one
 	viewErr     error            // why the last view could not be published
-	// unshown says that a view could not be published, unrecorded that what became of a
+	// viewPending says that a view could not be published, unrecorded that what became of a
 	// run could not be written down or read back. Neither changes an outcome; such a
 	// reconcile is not remembered, so that the next one tries again.
-	unshown, unrecorded bool
+	viewPending, retryBookkeeping bool
 }
 
 func (sc *scope) key() types.NamespacedName { return client.ObjectKeyFromObject(sc.stack) }
@@ -218,7 +218,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (ctrl
 	key := req.NamespacedName
 	var o outcome
 	defer func() {
-		if o.again != retry.Slot && o.again != retry.Memory {
+		if o.requeue != retry.Slot && o.requeue != retry.Memory {
 			r.runner.Leave(key)
 		}
 	}()
@@ -228,25 +228,25 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (ctrl
 	if apierrors.IsNotFound(err) {
 		r.forget(key)
 		r.Metrics.Reconciles.WithLabelValues(labelGone).Inc()
-		return r.goneStack(ctx, key)
+		return r.reconcileNotFound(ctx, key)
 	}
 	if err != nil {
 		return ctrl.Result{}, err
 	}
 	sc := r.newScope(stack)
 	if sc.active = active; active != nil {
-		return r.attend(ctx, sc)
+		return r.reconcileDuringRun(ctx, sc)
 	}
 	defer func() {
 		if o.run == nil {
-			sc.room.leave()
+			sc.memory.release()
 		}
 	}()
 	if o = r.steps(ctx, sc); o.run != nil {
 		if r.launch(ctx, o.run) {
 			return ctrl.Result{}, nil
 		}
-		sc.found.request, o = "", lookAgain() // the operator is stopping
+		sc.found.request, o = "", requeueSoon() // the operator is stopping
 	}
 	return r.finish(ctx, sc, o)
 }
@@ -267,7 +267,7 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	}
 	// Without the finalizer nothing may be made: it would be lost.
 	if err := r.addFinalizer(ctx, sc); err != nil {
-		return notWritten(err, stagePlan)
+		return patchFailed(err, stagePlan)
 	}
 	// A suspended Stack does no new work.
 	if sc.stack.Spec.Suspend {
@@ -279,11 +279,11 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 		return o
 	}
 	// What comes now takes memory, which others may be using.
-	if err := r.enter(ctx, sc); err != nil {
-		return refused(err, stagePlan)
+	if err := r.reserveMemory(ctx, sc); err != nil {
+		return errorOutcome(err, stagePlan)
 	}
 	// Neither does what another process is known to have found applied.
-	if o, done := r.stillSteady(ctx, sc); done {
+	if o, done := r.steadyAfterRestart(ctx, sc); done {
 		return o
 	}
 	pl, err := r.plan(ctx, sc)
@@ -292,12 +292,12 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	}
 	// That an approval was used outlives the record that shows it.
 	if err := r.echoUsed(ctx, sc); err != nil {
-		return notWritten(err, stagePlan)
+		return patchFailed(err, stagePlan)
 	}
 	// What is planned is recorded before it is shown or decided on (O-1).
 	record, err := r.record(ctx, sc, pl)
 	if err != nil {
-		return r.withoutPlan(ctx, sc, refused(err, stagePlan))
+		return r.withoutPlan(ctx, sc, errorOutcome(err, stagePlan))
 	}
 	// A run that only brings rows in line has an empty changeset: there is nothing to approve.
 	needed := pl.plan.HasChanges() && approvalNeeded(requiredApproval(sc.stack), record.Summary.Destructive, false)
@@ -314,10 +314,10 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	}
 	// What was cancelled is not begun again by itself.
 	if v != verdictApproved && sc.staysCancelled() {
-		return outcome{label: labelStalled, kept: true, concluded: concludedStalled}
+		return outcome{label: labelStalled, keepConditions: true, concluded: concludedStalled}
 	}
-	if err := r.showBeforeRun(ctx, sc, pl, record, v); err != nil {
-		return refused(err, stagePlan)
+	if err := r.publishViewBeforeRun(ctx, sc, pl, record, v); err != nil {
+		return errorOutcome(err, stagePlan)
 	}
 	return r.apply(ctx, sc, pl, record, v)
 }
@@ -363,8 +363,8 @@ func (r *Reconciler) addFinalizer(ctx context.Context, sc *scope) error {
 // one event tells once per process.
 func (r *Reconciler) suspended(ctx context.Context, sc *scope) outcome {
 	sc.found.suspended = true
-	o := outcome{label: labelSuspended, kept: true, concluded: concludedSuspended}
-	if r.memory.told.IsNew(sc.key(), v1alpha1.EventSuspended, fmt.Sprintf("%s/%d", sc.stack.UID, sc.stack.Generation)) {
+	o := outcome{label: labelSuspended, keepConditions: true, concluded: concludedSuspended}
+	if r.cache.events.IsNew(sc.key(), v1alpha1.EventSuspended, fmt.Sprintf("%s/%d", sc.stack.UID, sc.stack.Generation)) {
 		o.event = notice.Normal(v1alpha1.EventSuspended, "Suspend", suspension().Message)
 	}
 	if sc.stack.Status.Lock == nil {
@@ -375,7 +375,7 @@ func (r *Reconciler) suspended(ctx context.Context, sc *scope) outcome {
 		err = r.takeOver(ctx, sc)
 	}
 	if err != nil { // it lives, or nobody knows yet
-		o.again, o.concluded = retry.Poll, 0
+		o.requeue, o.concluded = retry.Poll, 0
 		return o
 	}
 	sc.found.unlocked = true
@@ -392,7 +392,7 @@ func (sc *scope) fingerprintOf(c conclusion) fingerprint {
 // unchanged is the fast path: if all that an outcome depends on is as it was, the
 // outcome is. It costs one indexed query, and a request is answered by its echo.
 func (r *Reconciler) unchanged(ctx context.Context, sc *scope) (outcome, bool) {
-	seen, ok := r.memory.seen.Get(sc.key())
+	seen, ok := r.cache.seen.Get(sc.key())
 	switch {
 	case !ok, seen.concluded == concludedSuspended, seen.Generation != sc.stack.Status.ObservedGeneration, seen.approval != sc.approval:
 		return outcome{}, false
@@ -411,16 +411,16 @@ func (r *Reconciler) unchanged(ctx context.Context, sc *scope) (outcome, bool) {
 	}
 	if seen.Change(now) == "" && seen.concluded.readsState() {
 		if now.Serial, err = r.Store.Serial(ctx, shownPartition(sc.stack)); err != nil {
-			return refused(err, stagePlan), true
+			return errorOutcome(err, stagePlan), true
 		}
 	}
 	if seen.Change(now) != "" {
 		return outcome{}, false
 	}
 	sc.fingerprint = seen
-	o := outcome{label: labelUnchanged, kept: true, concluded: seen.concluded}
+	o := outcome{label: labelUnchanged, keepConditions: true, concluded: seen.concluded}
 	if !seen.concluded.stalled() {
-		o.again = retry.Interval
+		o.requeue = retry.Interval
 	}
 	return o, true
 }

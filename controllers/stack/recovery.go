@@ -43,9 +43,9 @@ func (r *Reconciler) survey(ctx context.Context, sc *scope, handle lease.Handle,
 	if from != "" {
 		text = "took over from '" + nameOf(from, 128) + "', which ended without giving the lock back; "
 	}
-	snapshot, err := r.loadBeside(ctx, sc)
+	snapshot, err := r.loadForSurvey(ctx, sc)
 	if err != nil {
-		text += "what it left is not known: " + said(err)
+		text += "what it left is not known: " + errorLine(err)
 	} else {
 		drift, err := r.Engine.Refresh(ctx, engine.RefreshRequest{
 			Snapshot: snapshot, Owner: r.ownerOf(sc), Place: engine.Place{Secrets: sc.secrets()}, Parallelism: parallelism(&sc.stack.Spec),
@@ -93,7 +93,7 @@ func leftBehind(recorded *state.Snapshot, found *apply.Drift, err error) string 
 		return "all that is recorded is as it was recorded"
 	}
 	if err != nil {
-		parts = append(parts, "not all could be read: "+said(err))
+		parts = append(parts, "not all could be read: "+errorLine(err))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -106,10 +106,10 @@ func lockLost(err error, report *apply.Report) bool {
 	return model.IsKind(err, model.LeaseLostError) || model.IsKind(err, model.FencedWriteError) || len(report.Late) > 0
 }
 
-// tellLate announces what a run may have changed after it had lost its lock. Nobody else
+// reportLateWrites announces what a run may have changed after it had lost its lock. Nobody else
 // knows of it: who holds the lock now may have looked before. The Event is written at once,
 // since a process that was stopped for so long is likely to end.
-func (r *Reconciler) tellLate(ctx context.Context, n *run, result *engine.Result, runErr error) {
+func (r *Reconciler) reportLateWrites(ctx context.Context, n *run, result *engine.Result, runErr error) {
 	if result == nil || result.Report == nil || !lockLost(runErr, result.Report) {
 		return
 	}

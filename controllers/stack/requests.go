@@ -50,12 +50,12 @@ func (r *Reconciler) requestTable() request.Table[*scope] {
 func (r *Reconciler) handleRequests(ctx context.Context, sc *scope) {
 	var err error
 	if sc.found.answers, err = r.requests.Handle(ctx, sc, sc.requests, sc.stack.Status.Requests); err != nil {
-		sc.unrecorded = true
+		sc.retryBookkeeping = true
 		ctrl.LoggerFrom(ctx).Info("a request is tried again", "error", err.Error())
 	}
 	for _, a := range sc.found.answers {
 		if a.Refusal != nil {
-			r.emit(sc.stack, notice.Warning(a.Kind+string(v1alpha1.RequestRefused), a.Kind, said(a.Refusal)))
+			r.emit(sc.stack, notice.Warning(a.Kind+string(v1alpha1.RequestRefused), a.Kind, errorLine(a.Refusal)))
 		}
 	}
 }

@@ -85,7 +85,7 @@ func TestCancelOutlivesTheProcess(t *testing.T) {
 			if echo != v1alpha1.RequestRefused {
 				l.answered(l.settled(s, metav1.ConditionFalse, v1alpha1.ReasonCancelled), v1alpha1.RequestCancel, "1", v1alpha1.RequestHandled)
 				l.eventually(func(g gomega.Gomega) {
-					seen, _ := o.reconciler.memory.seen.Get(keyOf(s))
+					seen, _ := o.reconciler.cache.seen.Get(keyOf(s))
 					g.Expect(seen.concluded).To(gomega.Equal(concludedStalled))
 				})
 				l.Expect(l.files(s)).To(gomega.BeEmpty())

@@ -32,15 +32,15 @@ func TestNextRetryTime(t *testing.T) {
 		{"it is capped", 0, throttled(999 * time.Hour), time.Hour},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
-			s, o := stackAt(1), refused(c.err, stageRun)
+			s, o := stackAt(1), errorOutcome(c.err, stageRun)
 			s.Status.Failure = &v1alpha1.Failure{Count: c.before}
 			o.delay = r.delayAfter(&scope{stack: s}, o)
-			status := settle(s.Status, s, findings{}, o, noon)
+			status := nextStatus(s.Status, s, findings{}, o, noon)
 			if shown := status.Failure.NextRetryTime.Sub(noon); o.delay != c.want || shown != c.want {
 				t.Errorf("queued for %s, shown as %s, want %s", o.delay, shown, c.want)
 			}
-			locked := refused(model.Errorf(model.LockError, model.ClassTransient, "it"), stageRun)
-			if f := settle(status, s, findings{}, locked, noon).Failure; f.NextRetryTime != nil || f.Count != c.before+1 {
+			locked := errorOutcome(model.Errorf(model.LockError, model.ClassTransient, "it"), stageRun)
+			if f := nextStatus(status, s, findings{}, locked, noon).Failure; f.NextRetryTime != nil || f.Count != c.before+1 {
 				t.Errorf("once the retry has begun: %+v", f)
 			}
 		})

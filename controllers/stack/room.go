@@ -21,17 +21,17 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// room is the memory that a reconcile has reserved, by what it is for. It is reserved before
+// reservation is the memory that a reconcile has reserved, by what it is for. It is reserved before
 // it is used; what was reserved for the worst is given back once it is known. Nobody waits
 // for more while holding something: who cannot grow at once lets go of everything, and is
 // back in the line for all that it is known to need.
-type room struct {
-	key   types.NamespacedName
-	needs *needs
+type reservation struct {
+	key  types.NamespacedName
+	pool *memoryPool
 
 	mu    sync.Mutex // a run's nodes report from many sides
 	held  *membudget.Reservation
-	least int64 // what was claimed at the start: what it took the last time
+	floor int64 // what was claimed at the start: what it took the last time
 	parts map[purpose]int64
 }
 
@@ -44,7 +44,7 @@ const (
 	forPlan                       // its record and its view
 	forRun                        // what a run holds beside all these
 	forOutputs                    // what nodes gave, beside what was foreseen
-	forBeside                     // another look at what is recorded
+	forSurvey                     // another look at what is recorded
 )
 
 // What a reconcile begins with, and what a run waits for outputs to have room.
@@ -53,31 +53,31 @@ const (
 	outputsChunk = 8 << 20
 	outputsWait  = 10 * time.Second
 	firstWait    = 100 * time.Millisecond // of a worker
-	moment       = 3 * time.Second        // a wait that is longer is told
+	silentWait   = 3 * time.Second        // a wait that is longer is told
 )
 
-// noRoomError is the error of a reconcile that has to wait for memory.
-type noRoomError struct {
+// memoryWaitError is the error of a reconcile that has to wait for memory.
+type memoryWaitError struct {
 	need, total int64
 	long        bool // longer than a moment
 	unseen      bool // this generation was not looked at before
 }
 
-func (e *noRoomError) Error() string {
+func (e *memoryWaitError) Error() string {
 	return fmt.Sprintf("waits for memory: it needs %d MiB of the operator's %d, which others are using", e.need>>20, e.total>>20)
 }
 
-// needs are what Stacks are known to need, and since when they wait for it. It is an
+// memoryPool are what Stacks are known to need, and since when they wait for it. It is an
 // estimate that is sound to lose.
-type needs struct {
+type memoryPool struct {
 	budget *membudget.Budget
 	now    func() time.Time
 
-	mu    sync.Mutex
-	known map[types.NamespacedName]need
+	mu        sync.Mutex
+	estimates map[types.NamespacedName]memoryEstimate
 }
 
-type need struct {
+type memoryEstimate struct {
 	memory   int64     // that the evaluation takes
 	memoryOf string    // the digest of the source that took it
 	state    int64     // that what is recorded takes
@@ -87,117 +87,117 @@ type need struct {
 }
 
 // memoryFor is what the evaluation of a source is known to take, 0 if nothing is known.
-func (n need) memoryFor(digest string) int64 {
+func (n memoryEstimate) memoryFor(digest string) int64 {
 	if n.memoryOf != digest {
 		return 0
 	}
 	return n.memory
 }
 
-func newNeeds(total int64, cache membudget.Cache, now func() time.Time) *needs {
+func newMemoryPool(total int64, cache membudget.Cache, now func() time.Time) *memoryPool {
 	if total <= 0 {
 		total = math.MaxInt64 / 4
 	}
-	return &needs{budget: membudget.New(total, cache), now: now, known: map[types.NamespacedName]need{}}
+	return &memoryPool{budget: membudget.New(total, cache), now: now, estimates: map[types.NamespacedName]memoryEstimate{}}
 }
 
-func (n *needs) of(key types.NamespacedName) need {
+func (n *memoryPool) estimate(key types.NamespacedName) memoryEstimate {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.known[key]
+	return n.estimates[key]
 }
 
-func (n *needs) change(key types.NamespacedName, change func(*need)) need {
+func (n *memoryPool) updateEstimate(key types.NamespacedName, change func(*memoryEstimate)) memoryEstimate {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	of := n.known[key]
+	of := n.estimates[key]
 	change(&of)
-	n.known[key] = of
+	n.estimates[key] = of
 	return of
 }
 
 // drop ends what is known of a Stack that is gone.
-func (n *needs) drop(key types.NamespacedName) {
+func (n *memoryPool) drop(key types.NamespacedName) {
 	n.budget.Leave(owner(key))
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	delete(n.known, key)
+	delete(n.estimates, key)
 }
 
 func owner(key types.NamespacedName) membudget.Owner {
 	return membudget.Owner{Namespace: key.Namespace, Name: key.Name}
 }
 
-// enter reserves what a reconcile begins with. A worker waits for a moment, the first time;
+// reserveMemory reserves what a reconcile begins with. A worker waits for a moment, the first time;
 // then it is given back, and the place in the line is kept.
-func (r *Reconciler) enter(ctx context.Context, sc *scope) error {
+func (r *Reconciler) reserveMemory(ctx context.Context, sc *scope) error {
 	key := sc.key()
-	known := r.needs.of(key)
-	first := max(known.total, 2*min(max(known.memory, firstMemory), r.mostMemory()))
+	known := r.memoryPool.estimate(key)
+	first := max(known.total, 2*min(max(known.memory, firstMemory), r.evaluationLimit()))
 	wait := firstWait
 	if !known.since.IsZero() {
 		wait = 0
 	}
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	held, err := r.needs.budget.Claim(waiting, owner(key), first)
+	held, err := r.memoryPool.budget.Claim(waiting, owner(key), first)
 	if err != nil {
-		return r.needs.refusal(sc, err, first)
+		return r.memoryPool.refusal(sc, err, first)
 	}
-	r.needs.change(key, func(n *need) { n.total, n.since = 0, time.Time{} })
-	sc.room = &room{key: key, needs: r.needs, held: held, least: known.total, parts: map[purpose]int64{}}
+	r.memoryPool.updateEstimate(key, func(n *memoryEstimate) { n.total, n.since = 0, time.Time{} })
+	sc.memory = &reservation{key: key, pool: r.memoryPool, held: held, floor: known.total, parts: map[purpose]int64{}}
 	return nil
 }
 
 // refusal is what not getting so much memory means.
-func (n *needs) refusal(sc *scope, err error, size int64) error {
-	if tooLarge, ok := errors.AsType[membudget.TooLargeError](err); ok {
-		n.change(sc.key(), func(of *need) { *of = need{} }) // an edit begins anew
-		return n.neverFits(tooLarge)
+func (n *memoryPool) refusal(sc *scope, err error, size int64) error {
+	if isTooLarge, ok := errors.AsType[membudget.TooLargeError](err); ok {
+		n.updateEstimate(sc.key(), func(of *memoryEstimate) { *of = memoryEstimate{} }) // an edit begins anew
+		return n.neverFits(isTooLarge)
 	}
 	now := n.now()
-	of := n.change(sc.key(), func(of *need) {
+	of := n.updateEstimate(sc.key(), func(of *memoryEstimate) {
 		of.total = size
 		if of.since.IsZero() {
 			of.since = now
 		}
 	})
-	return &noRoomError{
-		need: size, total: n.budget.Total(), long: now.Sub(of.since) > moment,
+	return &memoryWaitError{
+		need: size, total: n.budget.Total(), long: now.Sub(of.since) > silentWait,
 		unseen: sc.stack.Status.ObservedGeneration != sc.stack.Generation,
 	}
 }
 
 // neverFits is the error of what does not fit even alone.
-func (n *needs) neverFits(e membudget.TooLargeError) error {
+func (n *memoryPool) neverFits(e membudget.TooLargeError) error {
 	return model.Errorf(model.AtlantideError, model.ClassUser,
 		"the Stack is too large for this operator: %w for all Stacks together; make it smaller, or ask the platform team for more (--memory-total)", e)
 }
 
-// leave gives everything back.
-func (m *room) leave() {
+// release gives everything back.
+func (m *reservation) release() {
 	if m != nil {
 		m.held.Release()
 	}
 }
 
 // set reserves so much for a purpose, in the place of what was reserved for it.
-func (m *room) set(ctx context.Context, sc *scope, what purpose, size int64) error {
+func (m *reservation) set(ctx context.Context, sc *scope, what purpose, size int64) error {
 	if m == nil {
 		return nil
 	}
 	total := m.total(what, size)
 	if err := m.grow(ctx, total); err != nil {
-		return m.needs.refusal(sc, err, total)
+		return m.pool.refusal(sc, err, total)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.parts[what] = size
-	m.held.Shrink(max(total, m.least))
+	m.held.Shrink(max(total, m.floor))
 	return nil
 }
 
-func (m *room) total(what purpose, size int64) int64 {
+func (m *reservation) total(what purpose, size int64) int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for other, n := range m.parts {
@@ -209,37 +209,37 @@ func (m *room) total(what purpose, size int64) int64 {
 }
 
 // of is what is reserved for a purpose.
-func (m *room) of(what purpose) int64 {
+func (m *reservation) of(what purpose) int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.parts[what]
 }
 
 // drop takes what is reserved for a purpose as free for another one.
-func (m *room) drop(what purpose) {
+func (m *reservation) drop(what purpose) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.parts, what)
 }
 
 // left is what a purpose may have at most, beside all others.
-func (m *room) left(what purpose) int64 { return m.needs.budget.Total() - m.total(what, 0) }
+func (m *reservation) left(what purpose) int64 { return m.pool.budget.Total() - m.total(what, 0) }
 
 // hold keeps all that is reserved to the end, and takes it as not used yet for a purpose.
-func (m *room) hold(what purpose) {
+func (m *reservation) hold(what purpose) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.least, m.parts[what] = m.held.Size(), 0
+	m.floor, m.parts[what] = m.held.Size(), 0
 }
 
 // trim gives back what was claimed at the start and has no purpose.
-func (m *room) trim() {
-	m.least = 0
-	m.held.Shrink(m.total(forBeside, 0))
+func (m *reservation) trim() {
+	m.floor = 0
+	m.held.Shrink(m.total(forSurvey, 0))
 }
 
 // grow asks for more without waiting.
-func (m *room) grow(ctx context.Context, total int64) error {
+func (m *reservation) grow(ctx context.Context, total int64) error {
 	atOnce, cancel := context.WithCancel(ctx)
 	cancel()
 	return m.held.Grow(atOnce, total)
@@ -247,7 +247,7 @@ func (m *room) grow(ctx context.Context, total int64) error {
 
 // retain reserves what the outputs of a run's nodes take. A run that does not get it ends,
 // and begins the next time with what it lacked.
-func (m *room) retain(ctx context.Context, bytes int64) error {
+func (m *reservation) retain(ctx context.Context, bytes int64) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	kept := m.parts[forOutputs] + bytes
@@ -261,26 +261,26 @@ func (m *room) retain(ctx context.Context, bytes int64) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, outputsWait)
 	defer cancel()
-	err := m.held.Grow(ctx, min(total+outputsChunk, max(total, m.needs.budget.Total())))
+	err := m.held.Grow(ctx, min(total+outputsChunk, max(total, m.pool.budget.Total())))
 	if err == nil || errors.Is(ctx.Err(), context.Canceled) {
 		return nil // a run that ends takes no more
 	}
-	m.needs.change(m.key, func(n *need) { n.outputs = max(n.outputs, 2*kept) })
-	if tooLarge, ok := errors.AsType[membudget.TooLargeError](err); ok {
-		return m.needs.neverFits(tooLarge)
+	m.pool.updateEstimate(m.key, func(n *memoryEstimate) { n.outputs = max(n.outputs, 2*kept) })
+	if isTooLarge, ok := errors.AsType[membudget.TooLargeError](err); ok {
+		return m.pool.neverFits(isTooLarge)
 	}
 	return model.Errorf(model.AtlantideError, model.ClassTransient,
 		"what the run's resources gave takes more memory than there is now; what was done is recorded, and the rest is planned again")
 }
 
-// waitsForRoom is the outcome of a reconcile that waits for memory: nothing is written of a
+// waitingForMemory is the outcome of a reconcile that waits for memory: nothing is written of a
 // wait that is over in a moment.
-func waitsForRoom(e *noRoomError, at stage) outcome {
-	o := outcome{label: labelMemory, kept: true, again: retry.Memory}
+func waitingForMemory(e *memoryWaitError, at stage) outcome {
+	o := outcome{label: labelMemory, keepConditions: true, requeue: retry.Memory}
 	if !e.long {
 		return o
 	}
-	o.kept, o.reason, o.message, o.abnormal = false, v1alpha1.ReasonProgressing, clip.Message(e.Error()), condition.True(v1alpha1.ConditionReconciling)
+	o.keepConditions, o.reason, o.message, o.abnormal = false, v1alpha1.ReasonProgressing, clip.Message(e.Error()), condition.True(v1alpha1.ConditionReconciling)
 	o.waitsFor.Kind = v1alpha1.WaitMemory
 	if at == stageDestroy {
 		o.ready, o.reason = metav1.ConditionFalse, v1alpha1.ReasonDestroying
@@ -292,7 +292,7 @@ func waitsForRoom(e *noRoomError, at stage) outcome {
 
 // memoryMetrics tell how much of the budget is in use.
 type memoryMetrics struct {
-	needs                     atomic.Pointer[needs] // nil before there is a reconciler
+	pool                      atomic.Pointer[memoryPool] // nil before there is a reconciler
 	budget, reserved, waiting *prometheus.Desc
 }
 
@@ -316,7 +316,7 @@ func (m *memoryMetrics) Describe(ch chan<- *prometheus.Desc) {
 
 // Collect is for prometheus.
 func (m *memoryMetrics) Collect(ch chan<- prometheus.Metric) {
-	n := m.needs.Load()
+	n := m.pool.Load()
 	if n == nil {
 		return
 	}

@@ -36,7 +36,7 @@ func TestStackThatIsTooLargeForTheOperator(t *testing.T) {
 		gomega.ContainSubstring("needs at least 128 MiB of memory, and there are 80"), gomega.ContainSubstring("--memory-total")))
 	l.edit(s, setConfig(nulls("20")))
 	l.applied(s)
-	l.eventually(func(g gomega.Gomega) { g.Expect(o.reconciler.needs.budget.Reserved()).To(gomega.BeZero()) })
+	l.eventually(func(g gomega.Gomega) { g.Expect(o.reconciler.memoryPool.budget.Reserved()).To(gomega.BeZero()) })
 }
 
 // A Stack that has to wait for memory says so once, and goes on when there is some.
@@ -44,7 +44,7 @@ func TestStackThatWaitsForMemory(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
 	o := l.operate(withMemory(100))
-	budget := o.reconciler.needs.budget
+	budget := o.reconciler.memoryPool.budget
 	held, err := budget.Claim(context.Background(), membudget.Owner{Namespace: "another", Name: "s"}, 60<<20)
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	s := l.create(l.stackOf("s", nulls("2"), destroyed))
@@ -87,7 +87,7 @@ func TestPurgeWhileAStackWaitsForMemory(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
 	o := l.operate(withMemory(100))
-	held, err := o.reconciler.needs.budget.Claim(context.Background(), membudget.Owner{Namespace: "another", Name: "s"}, 60<<20)
+	held, err := o.reconciler.memoryPool.budget.Claim(context.Background(), membudget.Owner{Namespace: "another", Name: "s"}, 60<<20)
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	defer held.Release()
 	s := l.create(l.stackOf("s", nulls("2"), asksToPurge("list")))

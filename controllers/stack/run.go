@@ -31,11 +31,11 @@ const (
 
 // apply runs a plan that may run (operator.md 1.8, steps 12 to 15).
 func (r *Reconciler) apply(ctx context.Context, sc *scope, pl *planned, record *state.PlanRecord, v verdict) outcome {
-	limit, err := r.roomForRun(ctx, sc, pl)
+	limit, err := r.reserveForRun(ctx, sc, pl)
 	if err != nil {
-		return refused(err, stagePlan)
+		return errorOutcome(err, stagePlan)
 	}
-	run := r.begin(sc, pl, record, v, operationApply)
+	run := r.newRun(sc, pl, record, v, operationApply)
 	return r.schedule(ctx, run, func(ctx context.Context) outcome { return r.runApply(ctx, run, limit) })
 }
 
@@ -43,14 +43,14 @@ func (r *Reconciler) apply(ctx context.Context, sc *scope, pl *planned, record *
 func (r *Reconciler) runApply(ctx context.Context, run *run, limit int64) outcome {
 	sc, pl, record := run.scope, run.planned, run.record
 	if err := r.checkHead(ctx, run); err != nil {
-		return refused(err, stagePlan)
+		return errorOutcome(err, stagePlan)
 	}
-	working, done := r.working(ctx, run)
+	working, done := r.runContext(ctx, run)
 	defer done()
 	result, err := r.Engine.Apply(state.LimitLoad(working, limit), engine.ApplyRequest{
 		Compilation: pl.compilation, Place: r.placeOf(run),
 		Owner: r.ownerOf(sc), OnFailure: onFailure(sc.stack), Plan: pl.takePlan(), Expect: record.ChangesetDigest, Gate: run.gate(r),
-		Parallelism: parallelism(&sc.stack.Spec), Retain: sc.room.retain, Events: run.observe,
+		Parallelism: parallelism(&sc.stack.Spec), Retain: sc.memory.retain, Events: run.observe,
 	})
 	r.recordResult(ctx, run, result, err)
 	if err != nil {
@@ -58,8 +58,8 @@ func (r *Reconciler) runApply(ctx context.Context, run *run, limit int64) outcom
 	}
 	sc.found.plan = planStatus(record, v1alpha1.PlanApplied)
 	sc.found.lastApplied = appliedStatus(record, metav1.NewTime(r.Now()), sc.found.state.Serial)
-	r.tellLeftBehind(sc, result)
-	return r.ranThrough(ctx, run, result)
+	r.reportLeaks(sc, result)
+	return r.runSucceeded(ctx, run, result)
 }
 
 // run is a plan on its way through the engine. Workers may read its record, its operation and
@@ -84,7 +84,7 @@ type run struct {
 	approvedVia string // field managers of the approval annotation
 }
 
-func (r *Reconciler) begin(sc *scope, pl *planned, record *state.PlanRecord, v verdict, operation string) *run {
+func (r *Reconciler) newRun(sc *scope, pl *planned, record *state.PlanRecord, v verdict, operation string) *run {
 	n := &run{scope: sc, planned: pl, record: record, verdict: v, operation: operation}
 	decision := v1alpha1.PlanNotRequired
 	if v.approved() {
@@ -95,10 +95,10 @@ func (r *Reconciler) begin(sc *scope, pl *planned, record *state.PlanRecord, v v
 	n.lock = &runLock{
 		inner: r.Leases.For(sc.key(), sc.partition()),
 		taken: func(ctx context.Context, handle lease.Handle) {
-			r.announce(ctx, n, handle.Fence())
+			r.publishLock(ctx, n, handle.Fence())
 			if from := tookOver(handle); from != "" {
 				r.survey(ctx, sc, handle, from)
-				r.announce(ctx, n, handle.Fence())
+				r.publishLock(ctx, n, handle.Fence())
 			}
 		},
 	}
@@ -117,15 +117,15 @@ func (r *Reconciler) placeOf(n *run) engine.Place {
 	return engine.Place{Partition: n.scope.partition(), Store: r.Store.UnderPlan(n.record.ID, n.record.Hash), Locker: n.lock, Secrets: n.scope.secrets()}
 }
 
-// announce shows the lock in status, with the plan that is about to run and what a run
+// publishLock shows the lock in status, with the plan that is about to run and what a run
 // before it left. A run does not depend on it.
-func (r *Reconciler) announce(ctx context.Context, n *run, fence model.Fence) {
+func (r *Reconciler) publishLock(ctx context.Context, n *run, fence model.Fence) {
 	sc := n.scope
 	sc.epoch = fence.Epoch
 	n.epoch.Store(fence.Epoch)
 	o := outcome{
 		reason: v1alpha1.ReasonProgressing, message: "plan " + sc.found.plan.Text + " is being applied",
-		abnormal: condition.True(v1alpha1.ConditionReconciling), again: retry.Poll,
+		abnormal: condition.True(v1alpha1.ConditionReconciling), requeue: retry.Poll,
 	}
 	undecided := meta.IsStatusConditionPresentAndEqual(sc.stack.Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionUnknown)
 	if undecided || sc.stack.Status.ObservedGeneration != sc.stack.Generation || n.verdict.approved() {
@@ -144,7 +144,7 @@ func (r *Reconciler) announce(ctx context.Context, n *run, fence model.Fence) {
 	found := sc.found
 	found.request = "" // answered at the end
 	next := func(was v1alpha1.StackStatus) v1alpha1.StackStatus {
-		status := settle(was, sc.stack, found, o, r.Now())
+		status := nextStatus(was, sc.stack, found, o, r.Now())
 		status.Lock, status.Run = lock, n.progress.status(n.record.Summary)
 		return status
 	}
@@ -180,17 +180,17 @@ func (r *Reconciler) recordResult(ctx context.Context, n *run, result *engine.Re
 	ctx, cancel := context.WithTimeout(detached(ctx), recordTimeout)
 	defer cancel()
 	sc := n.scope
-	r.tellLate(ctx, n, result, runErr)
+	r.reportLateWrites(ctx, n, result, runErr)
 	note := func(what string, err error) {
 		if err != nil {
-			sc.unrecorded = true
+			sc.retryBookkeeping = true
 			ctrl.LoggerFrom(ctx).Error(err, "cannot "+what+" after a run", "plan", n.record.ChangesetDigest)
 		}
 	}
 	if n.started {
 		to, reason := state.PlanApplied, ""
 		if runErr != nil {
-			to, reason = state.PlanApplyFailed, clip.To(said(runErr), 256)
+			to, reason = state.PlanApplyFailed, clip.To(errorLine(runErr), 256)
 		}
 		if n.handedOver(runErr) {
 			reason = handedOver
@@ -206,7 +206,7 @@ func (r *Reconciler) recordResult(ctx context.Context, n *run, result *engine.Re
 			view.Failed, view.FailedNodes = describe(runErr), planview.FailedNodes(runErr)
 		}
 		sc.warn(view.Plan)
-		r.show(ctx, sc, view)
+		r.publishView(ctx, sc, view)
 	}
 	// What was planned makes room for what is recorded now.
 	if result != nil {

@@ -60,10 +60,10 @@ func (l *land) allow(account string, names ...string) {
 
 // age lets the time pass after which a Stack's secrets are looked at again.
 func (o *operator) age(s *v1alpha1.Stack) {
-	f, ok := o.reconciler.memory.seen.Get(keyOf(s))
+	f, ok := o.reconciler.cache.seen.Get(keyOf(s))
 	o.Expect(ok && !f.Due.Secrets.IsZero()).To(gomega.BeTrue(), "the Stack reads secrets and is remembered")
 	f.Due.Secrets = time.Now().Add(-time.Second)
-	o.reconciler.memory.seen.Put(keyOf(s), f)
+	o.reconciler.cache.seen.Put(keyOf(s), f)
 }
 
 // A secret is awaited, read as the Stack's account, and not read again while nothing

@@ -49,9 +49,9 @@ type handledApproval struct {
 	superseded string // digest of the approved plan that another one took the place of
 }
 
-// settle is the next status: what was, what was found, and what came out of it. It is
+// nextStatus is the next status: what was, what was found, and what came out of it. It is
 // pure, so that a write that met a conflict can be made again from the newer status.
-func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outcome, now time.Time) v1alpha1.StackStatus {
+func nextStatus(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outcome, now time.Time) v1alpha1.StackStatus {
 	next := *was.DeepCopy()
 	if f.request != "" {
 		next.LastHandledReconcileAt = f.request
@@ -83,7 +83,7 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 		showSuspended(&next, stack.Generation, now)
 		next.WaitingFor = nil
 	}
-	if o.kept {
+	if o.keepConditions {
 		return next
 	}
 	next.Lock, next.Run = nil, nil
@@ -92,7 +92,7 @@ func settle(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outco
 		o.abnormal = append(slices.Clip(o.abnormal), suspension())
 	}
 	conditions(&next, stack.Generation, o, now)
-	next.Failure = retry.Count(next.Failure, o.failed, o.again, o.delay, now)
+	next.Failure = retry.Count(next.Failure, o.failed, o.requeue, o.delay, now)
 	o.waitsFor.Reason = cmp.Or(o.waitsFor.Reason, o.reason)
 	next.WaitingFor = waitingFor(next.WaitingFor, o.waitsFor, now)
 	if f.history != nil {

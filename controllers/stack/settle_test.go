@@ -89,7 +89,7 @@ func TestRefused(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(fmt.Sprintf("%v at %d", c.err, c.at), func(t *testing.T) {
-			o := refused(c.err, c.at)
+			o := errorOutcome(c.err, c.at)
 			was := v1alpha1.StackStatus{Conditions: []metav1.Condition{{Type: "Ready", Status: "True", Reason: "Applied"}}}
 			ready := "Ready=False/" + c.ready
 			switch c.ready {
@@ -98,12 +98,12 @@ func TestRefused(t *testing.T) {
 			case "StateUnavailable":
 				ready = "Ready=Unknown/StateUnavailable"
 			}
-			next := settle(was, stackAt(1), findings{}, o, noon)
+			next := nextStatus(was, stackAt(1), findings{}, o, noon)
 			if diff := cmp.Diff(append([]string{ready}, c.other...), brief(next)); diff != "" {
 				t.Error(diff)
 			}
-			if o.again != c.again {
-				t.Errorf("again %d, want %d", o.again, c.again)
+			if o.requeue != c.again {
+				t.Errorf("again %d, want %d", o.requeue, c.again)
 			}
 			if remembered := o.concluded != 0; remembered != (c.again == retry.Never) {
 				t.Errorf("remembered: %v", remembered)
@@ -118,7 +118,7 @@ func TestRefused(t *testing.T) {
 func TestSuspendedStatus(t *testing.T) {
 	const suspended = "Suspended=True/Suspended"
 	failed := func(class model.Class) outcome {
-		return refused(model.Errorf(model.ProviderError, class, "it"), stageRun)
+		return errorOutcome(model.Errorf(model.ProviderError, class, "it"), stageRun)
 	}
 	for _, c := range []struct {
 		reason string
@@ -126,17 +126,17 @@ func TestSuspendedStatus(t *testing.T) {
 		want   []string
 	}{
 		{"Ready stays", steady(1, nil), []string{"Ready=True/Applied", suspended}},
-		{"created suspended: kstatus would wait on Ready=Unknown", lookAgain(), []string{suspended}},
+		{"created suspended: kstatus would wait on Ready=Unknown", requeueSoon(), []string{suspended}},
 		{"no retry is promised", failed(model.ClassTransient), []string{"Ready=False/ApplyHalted", suspended}},
 		{"Stalled stays", failed(model.ClassUser), []string{"Ready=False/ApplyHalted", "Stalled=True/ApplyHalted", suspended}},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
-			status := settle(v1alpha1.StackStatus{}, stackAt(1), findings{}, c.before, noon)
-			status = settle(status, stackAt(2), findings{suspended: true}, outcome{kept: true}, noon)
+			status := nextStatus(v1alpha1.StackStatus{}, stackAt(1), findings{}, c.before, noon)
+			status = nextStatus(status, stackAt(2), findings{suspended: true}, outcome{keepConditions: true}, noon)
 			if !cmp.Equal(c.want, brief(status)) || status.ObservedGeneration != 2 || status.Failure != nil && status.Failure.NextRetryTime != nil {
 				t.Errorf("status %+v", status)
 			}
-			if resumed := settle(status, stackAt(3), findings{}, steady(1, nil), noon); len(resumed.Conditions) != 1 {
+			if resumed := nextStatus(status, stackAt(3), findings{}, steady(1, nil), noon); len(resumed.Conditions) != 1 {
 				t.Errorf("resumed: %v", brief(resumed))
 			}
 		})
@@ -144,7 +144,7 @@ func TestSuspendedStatus(t *testing.T) {
 }
 
 func TestReadyWhileTheStoreIsAway(t *testing.T) {
-	away := refused(model.Errorf(model.StateError, model.ClassTransient, "it: %w", state.ErrUnavailable), stagePlan)
+	away := errorOutcome(model.Errorf(model.StateError, model.ClassTransient, "it: %w", state.ErrUnavailable), stagePlan)
 	for _, c := range []struct {
 		reason     string
 		was        []metav1.Condition
@@ -158,7 +158,7 @@ func TestReadyWhileTheStoreIsAway(t *testing.T) {
 		t.Run(c.reason, func(t *testing.T) {
 			status := v1alpha1.StackStatus{Conditions: c.was}
 			for i, want := range []metav1.ConditionStatus{c.want, c.next} {
-				status = settle(status, stackAt(1), findings{}, away, noon)
+				status = nextStatus(status, stackAt(1), findings{}, away, noon)
 				if got := meta.FindStatusCondition(status.Conditions, "Ready").Status; got != want {
 					t.Errorf("try %d: Ready=%s, want %s", i+1, got, want)
 				}
@@ -166,7 +166,7 @@ func TestReadyWhileTheStoreIsAway(t *testing.T) {
 			if status.Failure.Count != 2 {
 				t.Errorf("%d failures", status.Failure.Count)
 			}
-			if status = settle(status, stackAt(1), findings{}, steady(2, nil), noon); status.Failure != nil || !meta.IsStatusConditionTrue(status.Conditions, "Ready") || len(status.Conditions) != 1 {
+			if status = nextStatus(status, stackAt(1), findings{}, steady(2, nil), noon); status.Failure != nil || !meta.IsStatusConditionTrue(status.Conditions, "Ready") || len(status.Conditions) != 1 {
 				t.Errorf("after it came back: %v, %+v", brief(status), status.Failure)
 			}
 		})
@@ -177,12 +177,12 @@ func TestReadyWhileTheStoreIsAway(t *testing.T) {
 // and observedGeneration never moves back.
 func TestSettleLaw(t *testing.T) {
 	outcomes := []outcome{
-		steady(1, nil), applied(1, []string{"it"}, "+1 ~0 ±0 -0"), unfinished("+1 ~0 ±0 -0", nil), unfinished("+1 ~0 ±0 -0", []string{"it"}), {label: labelUnchanged, kept: true},
-		refused(model.Errorf(model.LanguageError, model.ClassUser, "it"), stagePlan),
-		refused(model.Errorf(model.LockError, model.ClassTransient, "it"), stageRun),
+		steady(1, nil), applied(1, []string{"it"}, "+1 ~0 ±0 -0"), unfinished("+1 ~0 ±0 -0", nil), unfinished("+1 ~0 ±0 -0", []string{"it"}), {label: labelUnchanged, keepConditions: true},
+		errorOutcome(model.Errorf(model.LanguageError, model.ClassUser, "it"), stagePlan),
+		errorOutcome(model.Errorf(model.LockError, model.ClassTransient, "it"), stageRun),
 		waiting(verdictWaiting, &v1alpha1.StackPlan{Digest: digestA}, "", ""),
 		blocked(v1alpha1.ReasonDeletionSuspended, "it"),
-		refused(model.Errorf(model.StateError, model.ClassUser, "it: %w", state.ErrNameTaken), stagePlan), lookAgain(),
+		errorOutcome(model.Errorf(model.StateError, model.ClassUser, "it: %w", state.ErrNameTaken), stagePlan), requeueSoon(),
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		status, highest := v1alpha1.StackStatus{}, int64(0)
@@ -190,21 +190,21 @@ func TestSettleLaw(t *testing.T) {
 			o := rapid.SampledFrom(outcomes).Draw(t, "outcome")
 			stack := stackAt(rapid.Int64Range(1, 4).Draw(t, "generation"))
 			now := noon.Add(time.Duration(i) * time.Minute)
-			status = settle(status, stack, findings{}, o, now)
-			if !o.kept {
+			status = nextStatus(status, stack, findings{}, o, now)
+			if !o.keepConditions {
 				highest = max(highest, stack.Generation)
 			}
 			if status.ObservedGeneration != highest {
 				t.Fatalf("observedGeneration %d, want %d", status.ObservedGeneration, highest)
 			}
-			again := settle(status, stack, findings{}, o, now.Add(time.Hour))
+			again := nextStatus(status, stack, findings{}, o, now.Add(time.Hour))
 			if o.failed != nil && o.failed.Class != model.ClassUser {
 				again.Failure = status.Failure
 			}
 			if diff := cmp.Diff(status, again); diff != "" {
 				t.Fatalf("the same outcome again would write:\n%s", diff)
 			}
-			if !o.kept && len(status.Conditions) != 1+len(o.abnormal) {
+			if !o.keepConditions && len(status.Conditions) != 1+len(o.abnormal) {
 				t.Fatalf("conditions %v for %v", brief(status), o.abnormal)
 			}
 		}
@@ -224,10 +224,10 @@ func TestNotWritten(t *testing.T) {
 		{apierrors.NewForbidden(resource, "s", errors.New("no rights")), false},
 		{errors.New("the API server is away"), false},
 	} {
-		o := notWritten(c.err, stagePlan)
+		o := patchFailed(c.err, stagePlan)
 		was := v1alpha1.StackStatus{ObservedGeneration: 1, Conditions: []metav1.Condition{{Type: "Ready", Status: "True", Reason: "Applied"}}}
-		next := settle(was, stackAt(2), findings{}, o, noon)
-		if quiet := cmp.Equal(was, next) && o.event == nil && o.again == retry.Soon; quiet != c.quiet {
+		next := nextStatus(was, stackAt(2), findings{}, o, noon)
+		if quiet := cmp.Equal(was, next) && o.event == nil && o.requeue == retry.Soon; quiet != c.quiet {
 			t.Errorf("%v: quiet %v, %v", c.err, quiet, brief(next))
 		}
 	}
@@ -236,11 +236,11 @@ func TestNotWritten(t *testing.T) {
 // A lock in status goes with the run it was of, also while nothing else is written.
 func TestUnlocked(t *testing.T) {
 	was := v1alpha1.StackStatus{Lock: &v1alpha1.StackLock{Epoch: 4}, ObservedGeneration: 1}
-	suspended := outcome{label: labelSuspended, kept: true}
-	if next := settle(was, stackAt(2), findings{}, suspended, noon); next.Lock == nil {
+	suspended := outcome{label: labelSuspended, keepConditions: true}
+	if next := nextStatus(was, stackAt(2), findings{}, suspended, noon); next.Lock == nil {
 		t.Error("a run that may live lost its lock in status")
 	}
-	if next := settle(was, stackAt(2), findings{unlocked: true}, suspended, noon); next.Lock != nil || next.ObservedGeneration != 1 {
+	if next := nextStatus(was, stackAt(2), findings{unlocked: true}, suspended, noon); next.Lock != nil || next.ObservedGeneration != 1 {
 		t.Errorf("status %+v", next)
 	}
 }

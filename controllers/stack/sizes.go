@@ -22,20 +22,20 @@ const (
 	defaultLimit = 256 << 20 // of an evaluation (engine.CompileOptions.Memory)
 )
 
-// waits reports whether an error only says that there is no memory now.
-func waits(err error) bool {
-	_, ok := errors.AsType[*noRoomError](err)
+// isMemoryWait reports whether an error only says that there is no memory now.
+func isMemoryWait(err error) bool {
+	_, ok := errors.AsType[*memoryWaitError](err)
 	return ok
 }
 
-// tooLarge reports whether something does not fit into the operator's memory even alone.
-func tooLarge(err error) bool {
+// isTooLarge reports whether something does not fit into the operator's memory even alone.
+func isTooLarge(err error) bool {
 	_, ok := errors.AsType[membudget.TooLargeError](err)
 	return ok
 }
 
-// mostMemory is what one evaluation may take.
-func (r *Reconciler) mostMemory() int64 {
+// evaluationLimit is what one evaluation may take.
+func (r *Reconciler) evaluationLimit() int64 {
 	if r.Memory == 0 {
 		return defaultLimit
 	}
@@ -45,51 +45,51 @@ func (r *Reconciler) mostMemory() int64 {
 // load reads what is recorded, with room for as much as it took the last time, or as its
 // count of resources makes likely, and with twice as much whenever that was not enough.
 func (r *Reconciler) load(ctx context.Context, sc *scope) (*state.Snapshot, error) {
-	size := r.needs.of(sc.key()).state
+	size := r.memoryPool.estimate(sc.key()).state
 	if was := sc.stack.Status.State; size == 0 && was != nil {
 		size = int64(was.Resources) * loadedRow
 	}
-	most := sc.room.left(forState)
+	most := sc.memory.left(forState)
 	for size = min(max(size, smallestLoad), most); ; size = min(2*size, most) {
-		if err := sc.room.set(ctx, sc, forState, size); err != nil {
+		if err := sc.memory.set(ctx, sc, forState, size); err != nil {
 			return nil, err
 		}
 		snapshot, err := r.Store.Load(state.LimitLoad(ctx, size), sc.partition())
 		switch {
 		case errors.Is(err, state.ErrLoadLimit) && size == most:
-			return nil, r.needs.neverFits(membudget.TooLargeError{Need: r.needs.budget.Total() + 1, Total: r.needs.budget.Total()})
+			return nil, r.memoryPool.neverFits(membudget.TooLargeError{Need: r.memoryPool.budget.Total() + 1, Total: r.memoryPool.budget.Total()})
 		case errors.Is(err, state.ErrLoadLimit):
 		case err != nil:
 			return nil, err
 		default:
 			size = snapshot.HeapSize()
-			r.needs.change(sc.key(), func(n *need) { n.state = size + size/8 })
-			return snapshot, sc.room.set(ctx, sc, forState, size)
+			r.memoryPool.updateEstimate(sc.key(), func(n *memoryEstimate) { n.state = size + size/8 })
+			return snapshot, sc.memory.set(ctx, sc, forState, size)
 		}
 	}
 }
 
-// loadBeside reads what is recorded for somebody who holds it already.
-func (r *Reconciler) loadBeside(ctx context.Context, sc *scope) (*state.Snapshot, error) {
-	size := 2 * max(r.needs.of(sc.key()).state, smallestLoad)
-	if sc.room == nil {
-		if err := r.enter(ctx, sc); err != nil {
+// loadForSurvey reads what is recorded for somebody who holds it already.
+func (r *Reconciler) loadForSurvey(ctx context.Context, sc *scope) (*state.Snapshot, error) {
+	size := 2 * max(r.memoryPool.estimate(sc.key()).state, smallestLoad)
+	if sc.memory == nil {
+		if err := r.reserveMemory(ctx, sc); err != nil {
 			return nil, err
 		}
 	}
-	if err := sc.room.set(ctx, sc, forBeside, size); err != nil {
+	if err := sc.memory.set(ctx, sc, forSurvey, size); err != nil {
 		return nil, err
 	}
-	defer func() { _ = sc.room.set(ctx, sc, forBeside, 0) }() // which is less
+	defer func() { _ = sc.memory.set(ctx, sc, forSurvey, 0) }() // which is less
 	return r.Store.Load(state.LimitLoad(ctx, size), sc.partition())
 }
 
 // loadAfter reads what is recorded after a run. What was recorded before is not held any more.
 func (r *Reconciler) loadAfter(ctx context.Context, n *run) (*state.Snapshot, error) {
-	snapshot, err := r.Store.Load(state.LimitLoad(ctx, n.scope.room.held.Size()), n.scope.partition())
+	snapshot, err := r.Store.Load(state.LimitLoad(ctx, n.scope.memory.held.Size()), n.scope.partition())
 	if err == nil {
 		size := snapshot.HeapSize()
-		r.needs.change(n.scope.key(), func(n *need) { n.state = size + size/8 })
+		r.memoryPool.updateEstimate(n.scope.key(), func(n *memoryEstimate) { n.state = size + size/8 })
 	}
 	return snapshot, err
 }
@@ -97,32 +97,32 @@ func (r *Reconciler) loadAfter(ctx context.Context, n *run) (*state.Snapshot, er
 // recordSize is what a plan takes while its record and its view are made.
 func recordSize(nodes int) int64 { return int64(nodes) * recordedNode }
 
-// roomForRun reserves what a run takes beside what it begins with. It returns how many
+// reserveForRun reserves what a run takes beside what it begins with. It returns how many
 // bytes the run may load if the state was written since it was planned.
-func (r *Reconciler) roomForRun(ctx context.Context, sc *scope, pl *planned) (limit int64, err error) {
+func (r *Reconciler) reserveForRun(ctx context.Context, sc *scope, pl *planned) (limit int64, err error) {
 	nodes := int64(len(pl.plan.Changes))
-	holds := pl.compilation.HeapSize() + sc.room.of(forState)
-	running := holds + nodes*runNode + inWork(pl, parallelism(&sc.stack.Spec))
+	holds := pl.compilation.HeapSize() + sc.memory.of(forState)
+	running := holds + nodes*runNode + inFlightSize(pl, parallelism(&sc.stack.Spec))
 	after := pl.compilation.HeapSize() + stateAfter(pl) + nodes*afterNode
-	sc.room.drop(forPlan)
-	if err := sc.room.set(ctx, sc, forRun, max(running, after)-holds); err != nil {
+	sc.memory.drop(forPlan)
+	if err := sc.memory.set(ctx, sc, forRun, max(running, after)-holds); err != nil {
 		return 0, err
 	}
-	if extra := r.needs.of(sc.key()).outputs; extra > 0 {
-		if err := sc.room.set(ctx, sc, forOutputs, extra); err != nil {
+	if extra := r.memoryPool.estimate(sc.key()).outputs; extra > 0 {
+		if err := sc.memory.set(ctx, sc, forOutputs, extra); err != nil {
 			return 0, err
 		}
-		sc.room.hold(forOutputs)
+		sc.memory.hold(forOutputs)
 	} else {
-		sc.room.trim() // a run may hold its memory for hours
+		sc.memory.trim() // a run may hold its memory for hours
 	}
-	recorded := sc.room.of(forState)
+	recorded := sc.memory.of(forState)
 	return recorded + recorded/8 + smallestLoad, nil
 }
 
-// inWork is what the nodes take that are worked on at once: their inputs, as they were and as
+// inFlightSize is what the nodes take that are worked on at once: their inputs, as they were and as
 // they will be, and the texts that these are made of.
-func inWork(pl *planned, parallelism int) int64 {
+func inFlightSize(pl *planned, parallelism int) int64 {
 	largest := int64(0)
 	for i := range pl.plan.Changes {
 		c := &pl.plan.Changes[i]

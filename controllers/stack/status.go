@@ -29,9 +29,9 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 	}
 	ctx, cancel := context.WithTimeout(detached(ctx), recordTimeout)
 	defer cancel()
-	if o.again == retry.Memory { // it was not looked at, but for what comes before the wait
+	if o.requeue == retry.Memory { // it was not looked at, but for what comes before the wait
 		sc.found = findings{purge: sc.found.purge, answers: sc.found.answers}
-		r.memory.met.Forget(sc.key())
+		r.cache.visited.Forget(sc.key())
 	}
 	o = sc.scrubbed(o)
 	o.delay = r.delayAfter(sc, o)
@@ -46,16 +46,16 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 	if written || o.failed != nil {
 		logOutcome(ctx, sc.stack, o)
 	}
-	if err != nil || o.concluded == 0 || sc.unshown || sc.unrecorded {
-		r.memory.seen.Forget(sc.key())
+	if err != nil || o.concluded == 0 || sc.viewPending || sc.retryBookkeeping {
+		r.cache.seen.Forget(sc.key())
 	} else {
-		r.memory.seen.Put(sc.key(), sc.fingerprintOf(o.concluded))
+		r.cache.seen.Put(sc.key(), sc.fingerprintOf(o.concluded))
 	}
 	r.keepCompiled(sc, o)
 	if err != nil {
 		return ctrl.Result{Priority: retry.Backoff.Priority(0)}, err
 	}
-	return ctrl.Result{RequeueAfter: o.delay, Priority: o.again.Priority(failures(&sc.stack.Status))}, nil
+	return ctrl.Result{RequeueAfter: o.delay, Priority: o.requeue.Priority(failures(&sc.stack.Status))}, nil
 }
 
 // delayAfter is the time until the next reconcile; 0 means never. It is drawn once, so that
@@ -63,12 +63,12 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 func (r *Reconciler) delayAfter(sc *scope, o outcome) time.Duration {
 	schedule := scheduleOf(&sc.stack.Spec)
 	var count int32
-	if next := retry.Count(sc.stack.Status.Failure, o.failed, o.again, 0, r.Now()); next != nil {
+	if next := retry.Count(sc.stack.Status.Failure, o.failed, o.requeue, 0, r.Now()); next != nil {
 		count = next.Count
 	}
-	after := schedule.Delay(o.again, count)
+	after := schedule.Delay(o.requeue, count)
 	// What is missing is written again soon; a view that nobody waits for can take the interval.
-	hurry := sc.unrecorded || sc.unshown && (after == 0 || o.concluded == concludedWaiting)
+	hurry := sc.retryBookkeeping || sc.viewPending && (after == 0 || o.concluded == concludedWaiting)
 	if first := schedule.Delay(retry.Backoff, 1); hurry && (after == 0 || after > first) {
 		after = first
 	}
@@ -80,11 +80,11 @@ func (r *Reconciler) delayAfter(sc *scope, o outcome) time.Duration {
 
 // forget ends what is remembered of a Stack that is gone.
 func (r *Reconciler) forget(key types.NamespacedName) {
-	r.memory.drop(key)
+	r.cache.drop(key)
 	r.Views.Forget(key)
 	r.status.Forget(key)
 	r.compilations.drop(key)
-	r.needs.drop(key)
+	r.memoryPool.drop(key)
 }
 
 // keepCompiled remembers what the configuration came to for as long as the Stack will be
@@ -95,8 +95,8 @@ func (r *Reconciler) keepCompiled(sc *scope, o outcome) {
 	case o.concluded == concludedSteady && sc.fingerprint.Due.IsZero():
 		r.compilations.drop(sc.key())
 	default:
-		r.compilations.keep(sc.key(), sc.compiled)
-		r.needs.budget.Reclaim()
+		r.compilations.put(sc.key(), sc.compiled)
+		r.memoryPool.budget.Reclaim()
 	}
 }
 
@@ -104,23 +104,23 @@ func (r *Reconciler) keepCompiled(sc *scope, o outcome) {
 // was read too early; the outcome still holds for its generation, so it is settled
 // again upon what is there now, unless that is newer than the outcome.
 func (r *Reconciler) writeOutcome(ctx context.Context, sc *scope, o outcome) (written bool, err error) {
-	if o.kept && sc.found.empty(&sc.stack.Status) {
+	if o.keepConditions && sc.found.empty(&sc.stack.Status) {
 		return false, nil // the usual case: there is nothing to compare
 	}
 	next := func(was v1alpha1.StackStatus) v1alpha1.StackStatus {
-		return settle(was, sc.stack, sc.found, o, r.Now())
+		return nextStatus(was, sc.stack, sc.found, o, r.Now())
 	}
 	return r.status.Update(ctx, sc.stack, next, func(live *v1alpha1.Stack) bool {
 		if showsLock(&live.Status, sc.epoch) {
 			return true // only this process wrote since the run began
 		}
 		sc.was = live.Status
-		return !o.lost && live.Status.ObservedGeneration <= sc.stack.Generation
+		return !o.lockLost && live.Status.ObservedGeneration <= sc.stack.Generation
 	})
 }
 
-// amend changes fields of status that do not depend on the outcome of a reconcile.
-func (r *Reconciler) amend(ctx context.Context, stack *v1alpha1.Stack, change func(*v1alpha1.StackStatus)) error {
+// patchStatus changes fields of status that do not depend on the outcome of a reconcile.
+func (r *Reconciler) patchStatus(ctx context.Context, stack *v1alpha1.Stack, change func(*v1alpha1.StackStatus)) error {
 	_, err := r.status.Update(ctx, stack, func(was v1alpha1.StackStatus) v1alpha1.StackStatus {
 		next := was.DeepCopy()
 		change(next)
@@ -138,7 +138,7 @@ func showsLock(status *v1alpha1.StackStatus, epoch int64) bool {
 // outcome has no Event of its own, as when a Stack recovers with nothing to apply.
 func eventOf(o outcome, was, is *v1alpha1.StackStatus) *notice.Notice {
 	switch {
-	case o.kept, o.event != nil && tells(was, is):
+	case o.keepConditions, o.event != nil && worthAnEvent(was, is):
 		return o.event
 	case o.ready != "" && readyReason(was) != readyReason(is):
 		return notice.Normal(o.reason, "Reconcile", o.message)
@@ -161,9 +161,9 @@ func logOutcome(ctx context.Context, stack *v1alpha1.Stack, o outcome) {
 	ctrl.LoggerFrom(ctx).Info("reconciled", fields...)
 }
 
-// tells reports whether a change of status is worth an event: a retry that failed as
+// worthAnEvent reports whether a change of status is worth an event: a retry that failed as
 // before is not.
-func tells(was, is *v1alpha1.StackStatus) bool {
+func worthAnEvent(was, is *v1alpha1.StackStatus) bool {
 	a, b := meta.FindStatusCondition(was.Conditions, v1alpha1.ConditionReady), meta.FindStatusCondition(is.Conditions, v1alpha1.ConditionReady)
 	switch {
 	case a == nil || b == nil, a.Status != b.Status, a.Reason != b.Reason, a.Message != b.Message:

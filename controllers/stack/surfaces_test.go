@@ -38,13 +38,13 @@ func outcomesOf(name, text string) map[string]outcome {
 	p := &plan.Plan{Violations: []plan.Violation{{Policy: name, Level: plan.LevelMandatory, NodeID: name, Message: text}}}
 	planned := &v1alpha1.StackPlan{Digest: "sha256:1", Text: "+1"}
 	return map[string]outcome{
-		"an error of a config":  refused(e, stagePlan),
-		"an error of a run":     refused(errors.New(text), stageRun).with(aftermath(report)),
+		"an error of a config":  errorOutcome(e, stagePlan),
+		"an error of a run":     errorOutcome(errors.New(text), stageRun).withSuffix(rollbackSummary(report)),
 		"a policy":              violated(p),
 		"warnings":              steady(1, []string{unreadInputs(map[string]any{name: 1}, nil), text}),
 		"what is left":          unfinished("+1", []string{nameOf(name, 128)}),
 		"an approval":           waiting(verdictEarly, planned, approvalToken(text), approvalToken(name)),
-		"somebody else's lock":  refused(model.Errorf(model.LockError, model.ClassTransient, "held by %s", name), stageRun),
+		"somebody else's lock":  errorOutcome(model.Errorf(model.LockError, model.ClassTransient, "held by %s", name), stageRun),
 		"a deletion that waits": blocked(v1alpha1.ReasonDestroying, "not destroyed: "+listedNames([]string{name})),
 		"what a run left":       blocked(v1alpha1.ReasonDestroying, leftBehind(&state.Snapshot{Rows: map[string]*state.Row{name: {}}}, nil, errors.New(text))),
 	}
@@ -64,7 +64,7 @@ func TestSurfacesLaw(t *testing.T) {
 		r := New(Reconciler{Events: recorder})
 		for what, o := range outcomesOf(name, text) {
 			found := findings{request: request.Token(name), approval: &handledApproval{digest: approvalToken(text)}}
-			status := settle(v1alpha1.StackStatus{}, stackAt(1), found, o, noon)
+			status := nextStatus(v1alpha1.StackStatus{}, stackAt(1), found, o, noon)
 			for _, c := range status.Conditions {
 				if len(c.Message) > clip.MaxMessage || !seenLines(c.Message) {
 					t.Fatalf("%s: %d bytes: %q", what, len(c.Message), c.Message)

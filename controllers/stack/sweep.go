@@ -82,7 +82,7 @@ func (r *Reconciler) sweepVanished(ctx context.Context, there map[string]bool) e
 		}
 		for i := range page {
 			if !there[page[i].OwnerUID] {
-				_, err := r.vanished(ctx, &page[i])
+				_, err := r.endIfOwnerGone(ctx, &page[i])
 				failed = errors.Join(failed, err)
 			}
 		}
@@ -100,7 +100,7 @@ func (r *Reconciler) sweepOrphans(ctx context.Context, before time.Time) error {
 			return err
 		}
 		for i := range page {
-			text, forgetErr := r.forgetPartition(ctx, &page[i])
+			text, forgetErr := r.purgePartition(ctx, &page[i])
 			if forgetErr == nil {
 				ctrl.LoggerFrom(ctx).Info("purged an orphan for its age", "namespace", page[i].Namespace, "purged", text)
 			}

@@ -18,9 +18,9 @@ func ownerOf(p *state.Partition) (types.NamespacedName, types.UID) {
 	return types.NamespacedName{Namespace: p.Namespace, Name: p.Name}, types.UID(p.OwnerUID)
 }
 
-// exists reports whether the Stack that a partition belongs to is there, as the API server
+// ownerExists reports whether the Stack that a partition belongs to is there, as the API server
 // says and not the cache. A UID never changes its name and never comes back.
-func (r *Reconciler) exists(ctx context.Context, p *state.Partition) (bool, error) {
+func (r *Reconciler) ownerExists(ctx context.Context, p *state.Partition) (bool, error) {
 	key, uid := ownerOf(p)
 	stack := &v1alpha1.Stack{}
 	err := r.Live.Get(ctx, key, stack)
@@ -33,14 +33,14 @@ func (r *Reconciler) exists(ctx context.Context, p *state.Partition) (bool, erro
 	return stack.UID == uid, nil
 }
 
-// vanished ends a partition that lives if its Stack does not exist, and reports whether it
+// endIfOwnerGone ends a partition that lives if its Stack does not exist, and reports whether it
 // is ended then. A run that goes on for it is told to stop, and waited for as for any lock;
 // ending fences whatever is left of it. Its names are free, its record stays.
-func (r *Reconciler) vanished(ctx context.Context, p *state.Partition) (bool, error) {
+func (r *Reconciler) endIfOwnerGone(ctx context.Context, p *state.Partition) (bool, error) {
 	if p.Ended != "" {
 		return true, nil
 	}
-	if there, err := r.exists(ctx, p); there || err != nil {
+	if there, err := r.ownerExists(ctx, p); there || err != nil {
 		return false, err
 	}
 	key, uid := ownerOf(p)
@@ -77,11 +77,11 @@ func (r *Reconciler) vanished(ctx context.Context, p *state.Partition) (bool, er
 	return true, nil
 }
 
-// goneStack ends what a Stack left that is gone, if it left anything that lives.
-func (r *Reconciler) goneStack(ctx context.Context, key types.NamespacedName) (ctrl.Result, error) {
+// reconcileNotFound ends what a Stack left that is gone, if it left anything that lives.
+func (r *Reconciler) reconcileNotFound(ctx context.Context, key types.NamespacedName) (ctrl.Result, error) {
 	named, err := r.Store.PartitionsNamed(ctx, key.Namespace, key.Name)
 	for i := range named {
-		_, e := r.vanished(ctx, &named[i])
+		_, e := r.endIfOwnerGone(ctx, &named[i])
 		err = errors.Join(err, e)
 	}
 	if err != nil && ctx.Err() == nil {
@@ -107,7 +107,7 @@ func (r *Reconciler) claimNames(ctx context.Context, sc *scope, names []string) 
 		if lookErr != nil || owner == nil || owner.Ended != "" {
 			return errors.Join(lookErr, err)
 		}
-		if ended, endErr := r.vanished(ctx, owner); endErr != nil {
+		if ended, endErr := r.endIfOwnerGone(ctx, owner); endErr != nil {
 			return endErr
 		} else if !ended {
 			return err

@@ -161,7 +161,7 @@ func TestLiveStackIsNotEnded(t *testing.T) {
 	o := l.operate()
 	s := l.applied(l.create(l.stackOf("own", variantA())))
 	p := l.partition(s)
-	if ended, err := o.reconciler.vanished(t.Context(), p); ended || err != nil {
+	if ended, err := o.reconciler.endIfOwnerGone(t.Context(), p); ended || err != nil {
 		t.Errorf("ended %v, %v", ended, err)
 	}
 	l.Expect(o.reconciler.sweepVanished(t.Context(), map[string]bool{})).To(gomega.Succeed())
@@ -180,11 +180,11 @@ func TestLiveStackIsNotEnded(t *testing.T) {
 	next := l.operate()
 	handle, err := next.reconciler.Leases.For(keyOf(s), p.ID).Acquire(t.Context())
 	l.Expect(err).NotTo(gomega.HaveOccurred())
-	if ended, err := next.reconciler.vanished(t.Context(), p); ended || !model.IsKind(err, model.LockError) {
+	if ended, err := next.reconciler.endIfOwnerGone(t.Context(), p); ended || !model.IsKind(err, model.LockError) {
 		t.Errorf("ended %v under somebody's lock, %v", ended, err)
 	}
 	l.Expect(handle.Release(t.Context())).To(gomega.Succeed())
-	if ended, err := next.reconciler.vanished(t.Context(), p); !ended || err != nil {
+	if ended, err := next.reconciler.endIfOwnerGone(t.Context(), p); !ended || err != nil {
 		t.Errorf("ended %v, %v", ended, err)
 	}
 }
@@ -210,7 +210,7 @@ func TestVanishedLooksAgain(t *testing.T) {
 			_, _, err := r.Store.Bind(t.Context(), state.Owner{Namespace: l.namespace, Name: c.name, UID: "new"}, "")
 			l.Expect(err).NotTo(gomega.HaveOccurred())
 		}
-		if ended, err := r.vanished(t.Context(), listed); err != nil || ended != (c.want != "") || listed.Ended != c.want {
+		if ended, err := r.endIfOwnerGone(t.Context(), listed); err != nil || ended != (c.want != "") || listed.Ended != c.want {
 			t.Errorf("%s: ended %t, %+v, %v", c.reason, ended, listed, err)
 		}
 	}

@@ -17,31 +17,31 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// show publishes the plan view, and leaves in sc.viewErr why it could not. A ConfigMap that is in
+// publishView publishes the plan view, and leaves in sc.viewErr why it could not. A ConfigMap that is in
 // the way is reported once; any other failure is tried again.
-func (r *Reconciler) show(ctx context.Context, sc *scope, view planview.View) {
+func (r *Reconciler) publishView(ctx context.Context, sc *scope, view planview.View) {
 	sc.viewErr = r.Views.Publish(ctx, sc.stack, view)
 	switch {
 	case sc.viewErr == nil:
 	case errors.Is(sc.viewErr, planview.ErrForeign):
-		if note := said(sc.viewErr); r.memory.told.IsNew(sc.key(), v1alpha1.EventPlanViewNotOwned, note) {
+		if note := errorLine(sc.viewErr); r.cache.events.IsNew(sc.key(), v1alpha1.EventPlanViewNotOwned, note) {
 			r.emit(sc.stack, notice.Warning(v1alpha1.EventPlanViewNotOwned, "Plan", note))
 		}
 	default:
-		sc.unshown = true
+		sc.viewPending = true
 		ctrl.LoggerFrom(ctx).Error(sc.viewErr, "cannot publish the plan view")
 	}
 }
 
-// showBeforeRun restores the view before an approval is acted on (operator.md 1.16), and replaces
+// publishViewBeforeRun restores the view before an approval is acted on (operator.md 1.16), and replaces
 // one that shows an earlier waiting plan or none. An error holds an approved run back, unless the
 // view is not the operator's to write: a terminating namespace takes no new ConfigMap, and its
 // Stacks must still be destroyed.
-func (r *Reconciler) showBeforeRun(ctx context.Context, sc *scope, pl *planned, record *state.PlanRecord, v verdict) error {
+func (r *Reconciler) publishViewBeforeRun(ctx context.Context, sc *scope, pl *planned, record *state.PlanRecord, v verdict) error {
 	if !v.approved() && awaited(&sc.stack.Status) == "" && sc.stack.Status.Failure == nil {
 		return nil // the view is written once, after the run
 	}
-	r.show(ctx, sc, planview.View{Digest: record.ChangesetDigest, Plan: pl.plan})
+	r.publishView(ctx, sc, planview.View{Digest: record.ChangesetDigest, Plan: pl.plan})
 	if err := sc.viewErr; v.approved() && err != nil && !errors.Is(err, planview.ErrForeign) && !apierrors.IsForbidden(err) {
 		return model.Errorf(model.AtlantideError, model.ClassTransient, "the approved plan runs once its view is restored: %w", err)
 	}
@@ -55,7 +55,7 @@ func (r *Reconciler) withoutPlan(ctx context.Context, sc *scope, o outcome) outc
 	edited := status.ObservedGeneration != sc.stack.Generation || sc.found.artifact != nil && !ptr.Equal(sc.found.artifact, status.Artifact)
 	if o.failed != nil && (edited || o.failed.Class == model.ClassUser) {
 		sc.found.noPlan = true
-		r.show(ctx, sc, planview.View{})
+		r.publishView(ctx, sc, planview.View{})
 	}
 	return o
 }
@@ -66,7 +66,7 @@ func (sc *scope) howToRead() string {
 	case !planview.Enabled(sc.stack):
 		return "to read it, set spec.planView.publish to ConfigMap"
 	case sc.viewErr != nil:
-		return "its view is missing or wrong: " + clip.To(said(sc.viewErr), clip.MaxMessage/2)
+		return "its view is missing or wrong: " + clip.To(errorLine(sc.viewErr), clip.MaxMessage/2)
 	}
 	return fmt.Sprintf(`read it with: kubectl -n %s get configmap %s -o 'jsonpath={.data.plan\.txt}'`, sc.stack.Namespace, planview.Name(sc.stack.Name))
 }

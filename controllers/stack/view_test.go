@@ -149,8 +149,8 @@ func TestDeadRunIsNotShownAsRunning(t *testing.T) {
 		{Type: v1alpha1.ConditionReconciling, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonProgressing, Message: running},
 	}}
 	for why, next := range map[string]v1alpha1.StackStatus{
-		"its lock has not expired yet": settle(was, &v1alpha1.Stack{}, findings{}, refused(state.ErrPlanApplying, stagePlan), time.Time{}),
-		"the Stack is suspended":       settle(was, &v1alpha1.Stack{}, findings{unlocked: true}, outcome{kept: true}, time.Time{}),
+		"its lock has not expired yet": nextStatus(was, &v1alpha1.Stack{}, findings{}, errorOutcome(state.ErrPlanApplying, stagePlan), time.Time{}),
+		"the Stack is suspended":       nextStatus(was, &v1alpha1.Stack{}, findings{unlocked: true}, outcome{keepConditions: true}, time.Time{}),
 	} {
 		for _, c := range next.Conditions {
 			if c.Message == running {

@@ -20,7 +20,7 @@ import (
 // violates is the outcome of a plan that a mandatory policy objects to: it is shown whole,
 // and waits for another configuration (PL-13).
 func (r *Reconciler) violates(ctx context.Context, sc *scope, pl *planned, record *state.PlanRecord) outcome {
-	r.show(ctx, sc, planview.View{Digest: record.ChangesetDigest, Plan: pl.plan, Waiting: true})
+	r.publishView(ctx, sc, planview.View{Digest: record.ChangesetDigest, Plan: pl.plan, Waiting: true})
 	sc.found.plan = planStatus(record, v1alpha1.PlanBlocked)
 	return violated(pl.plan)
 }
