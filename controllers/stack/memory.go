@@ -1,104 +1,326 @@
 package stack
 
 import (
-	"crypto/sha256"
-	"encoding/json"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"sync"
+	"sync/atomic"
+	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/observation"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/version"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/membudget"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// reconcileCache remembers, per Stack, what its last conclusive reconcile saw, so that an
-// unchanged Stack costs nothing, and what was told about it, so that nothing is told
-// twice. Losing it costs one compile and one query, or one plan; nothing is ever right
-// because of it (O-14).
-type reconcileCache struct {
-	seen    observation.Cache[fingerprint]
-	events  notice.Ledger
-	visited observation.Cache[struct{}] // was looked at by this process
-	// purged is what was answered of the last request to purge. Its echo in status may not
-	// be written yet, or a part of the request may have to be tried again.
-	purged observation.Cache[purgeProgress]
+// reservation is the memory that a reconcile has reserved, by what it is for. It is reserved before
+// it is used; what was reserved for the worst is given back once it is known. Nobody waits
+// for more while holding something: who cannot grow at once lets go of everything, and is
+// back in the line for all that it is known to need.
+type reservation struct {
+	key  types.NamespacedName
+	pool *memoryPool
+
+	mu    sync.Mutex // a run's nodes report from many sides
+	held  *membudget.Reservation
+	floor int64 // what was claimed at the start: what it took the last time
+	parts map[purpose]int64
 }
 
-// purgeProgress are the parts of a request to purge that were answered.
-type purgeProgress struct {
-	request string
-	parts   [maxPurged]bool
-}
-
-// fingerprint is everything that a reconcile depends on, and how it ended. Equal
-// fingerprints mean equal outcomes.
-type fingerprint struct {
-	version.Vector
-	approval  string // the annotation, as a token
-	concluded conclusion
-	status    [sha256.Size]byte // what was written; anything else is to be mended
-}
-
-// statusHash identifies a status.
-func statusHash(status *v1alpha1.StackStatus) [sha256.Size]byte {
-	text, err := json.Marshal(status)
-	if err != nil {
-		return [sha256.Size]byte{} // of a struct of plain values there is none
-	}
-	return sha256.Sum256(text)
-}
-
-// conclusion says how much of a reconcile an unchanged fingerprint replaces.
-type conclusion int
+// purpose is what memory is for.
+type purpose int
 
 const (
-	// concludedSteady: applied, nothing to do.
-	concludedSteady conclusion = iota + 1
-	// concludedWaiting: a plan waits for its approval.
-	concludedWaiting
-	// concludedStalled: an error that only a change mends.
-	concludedStalled
-	// concludedUnread: an error that only a change of the source or the spec mends,
-	// found before state was looked at.
-	concludedUnread
-	// concludedSuspended: nothing was looked at.
-	concludedSuspended
+	forCompilation purpose = iota // while it is evaluated, and as long as it lives
+	forState                      // what is recorded
+	forPlan                       // its record and its view
+	forRun                        // what a run holds beside all these
+	forOutputs                    // what nodes gave, beside what was foreseen
+	forSurvey                     // another look at what is recorded
 )
 
-// readsState reports whether the outcome depends on the state's serial.
-func (c conclusion) readsState() bool { return c != concludedUnread }
+// What a reconcile begins with, and what a run waits for outputs to have room.
+const (
+	firstMemory  = 32 << 20 // of the first try of an evaluation
+	outputsChunk = 8 << 20
+	outputsWait  = 10 * time.Second
+	firstWait    = 100 * time.Millisecond // of a worker
+	silentWait   = 3 * time.Second        // a wait that is longer is told
+)
 
-// stalled reports whether a request to reconcile means more than an echo.
-func (c conclusion) stalled() bool { return c == concludedStalled || c == concludedUnread }
-
-// drop ends the memory of a Stack that is gone.
-func (m *reconcileCache) drop(key types.NamespacedName) {
-	m.seen.Forget(key)
-	m.events.Forget(key)
-	m.visited.Forget(key)
-	m.purged.Forget(key)
+// memoryWaitError is the error of a reconcile that has to wait for memory.
+type memoryWaitError struct {
+	need, total int64
+	long        bool // longer than a moment
+	unseen      bool // this generation was not looked at before
 }
 
-// answered reports whether a part of a request to purge was answered.
-func (m *reconcileCache) answered(key types.NamespacedName, request string, part int) bool {
-	last, _ := m.purged.Get(key)
-	return last.request == request && last.parts[part]
+func (e *memoryWaitError) Error() string {
+	return fmt.Sprintf("waits for memory: it needs %d MiB of the operator's %d, which others are using", e.need>>20, e.total>>20)
 }
 
-// answer keeps that a part of a request to purge was answered; only the last request counts.
-func (m *reconcileCache) answer(key types.NamespacedName, request string, part int) {
-	last, _ := m.purged.Get(key)
-	if last.request != request {
-		last = purgeProgress{request: request}
+// memoryPool are what Stacks are known to need, and since when they wait for it. It is an
+// estimate that is sound to lose.
+type memoryPool struct {
+	budget *membudget.Budget
+	now    func() time.Time
+
+	mu        sync.Mutex
+	estimates map[types.NamespacedName]memoryEstimate
+}
+
+type memoryEstimate struct {
+	memory   int64     // that the evaluation takes
+	memoryOf string    // the digest of the source that took it
+	state    int64     // that what is recorded takes
+	total    int64     // of a reconcile that could not grow; 0 = none waits
+	outputs  int64     // that a run took beyond what was foreseen
+	since    time.Time // that it waits; zero = it does not
+}
+
+// memoryFor is what the evaluation of a source is known to take, 0 if nothing is known.
+func (n memoryEstimate) memoryFor(digest string) int64 {
+	if n.memoryOf != digest {
+		return 0
 	}
-	last.parts[part] = true
-	m.purged.Put(key, last)
+	return n.memory
 }
 
-// firstVisit reports whether a Stack is looked at for the first time.
-func (m *reconcileCache) firstVisit(key types.NamespacedName) bool {
-	_, met := m.visited.Get(key)
-	m.visited.Put(key, struct{}{})
-	return !met
+func newMemoryPool(total int64, cache membudget.Cache, now func() time.Time) *memoryPool {
+	if total <= 0 {
+		total = math.MaxInt64 / 4
+	}
+	return &memoryPool{budget: membudget.New(total, cache), now: now, estimates: map[types.NamespacedName]memoryEstimate{}}
+}
+
+func (n *memoryPool) estimate(key types.NamespacedName) memoryEstimate {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.estimates[key]
+}
+
+func (n *memoryPool) updateEstimate(key types.NamespacedName, change func(*memoryEstimate)) memoryEstimate {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	of := n.estimates[key]
+	change(&of)
+	n.estimates[key] = of
+	return of
+}
+
+// drop ends what is known of a Stack that is gone.
+func (n *memoryPool) drop(key types.NamespacedName) {
+	n.budget.Leave(owner(key))
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	delete(n.estimates, key)
+}
+
+func owner(key types.NamespacedName) membudget.Owner {
+	return membudget.Owner{Namespace: key.Namespace, Name: key.Name}
+}
+
+// reserveMemory reserves what a reconcile begins with. A worker waits for a moment, the first time;
+// then it is given back, and the place in the line is kept.
+func (r *Reconciler) reserveMemory(ctx context.Context, sc *scope) error {
+	key := sc.key()
+	known := r.memoryPool.estimate(key)
+	first := max(known.total, 2*min(max(known.memory, firstMemory), r.evaluationLimit()))
+	wait := firstWait
+	if !known.since.IsZero() {
+		wait = 0
+	}
+	waiting, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	held, err := r.memoryPool.budget.Claim(waiting, owner(key), first)
+	if err != nil {
+		return r.memoryPool.refusal(sc, err, first)
+	}
+	r.memoryPool.updateEstimate(key, func(n *memoryEstimate) { n.total, n.since = 0, time.Time{} })
+	sc.memory = &reservation{key: key, pool: r.memoryPool, held: held, floor: known.total, parts: map[purpose]int64{}}
+	return nil
+}
+
+// refusal is what not getting so much memory means.
+func (n *memoryPool) refusal(sc *scope, err error, size int64) error {
+	if isTooLarge, ok := errors.AsType[membudget.TooLargeError](err); ok {
+		n.updateEstimate(sc.key(), func(of *memoryEstimate) { *of = memoryEstimate{} }) // an edit begins anew
+		return n.neverFits(isTooLarge)
+	}
+	now := n.now()
+	of := n.updateEstimate(sc.key(), func(of *memoryEstimate) {
+		of.total = size
+		if of.since.IsZero() {
+			of.since = now
+		}
+	})
+	return &memoryWaitError{
+		need: size, total: n.budget.Total(), long: now.Sub(of.since) > silentWait,
+		unseen: sc.stack.Status.ObservedGeneration != sc.stack.Generation,
+	}
+}
+
+// neverFits is the error of what does not fit even alone.
+func (n *memoryPool) neverFits(e membudget.TooLargeError) error {
+	return model.Errorf(model.AtlantideError, model.ClassUser,
+		"the Stack is too large for this operator: %w for all Stacks together; make it smaller, or ask the platform team for more (--memory-total)", e)
+}
+
+// release gives everything back.
+func (m *reservation) release() {
+	if m != nil {
+		m.held.Release()
+	}
+}
+
+// set reserves so much for a purpose, in the place of what was reserved for it.
+func (m *reservation) set(ctx context.Context, sc *scope, what purpose, size int64) error {
+	if m == nil {
+		return nil
+	}
+	total := m.total(what, size)
+	if err := m.grow(ctx, total); err != nil {
+		return m.pool.refusal(sc, err, total)
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.parts[what] = size
+	m.held.Shrink(max(total, m.floor))
+	return nil
+}
+
+func (m *reservation) total(what purpose, size int64) int64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for other, n := range m.parts {
+		if other != what {
+			size += n
+		}
+	}
+	return size
+}
+
+// of is what is reserved for a purpose.
+func (m *reservation) of(what purpose) int64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.parts[what]
+}
+
+// drop takes what is reserved for a purpose as free for another one.
+func (m *reservation) drop(what purpose) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.parts, what)
+}
+
+// left is what a purpose may have at most, beside all others.
+func (m *reservation) left(what purpose) int64 { return m.pool.budget.Total() - m.total(what, 0) }
+
+// hold keeps all that is reserved to the end, and takes it as not used yet for a purpose.
+func (m *reservation) hold(what purpose) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.floor, m.parts[what] = m.held.Size(), 0
+}
+
+// trim gives back what was claimed at the start and has no purpose.
+func (m *reservation) trim() {
+	m.floor = 0
+	m.held.Shrink(m.total(forSurvey, 0))
+}
+
+// grow asks for more without waiting.
+func (m *reservation) grow(ctx context.Context, total int64) error {
+	atOnce, cancel := context.WithCancel(ctx)
+	cancel()
+	return m.held.Grow(atOnce, total)
+}
+
+// retain reserves what the outputs of a run's nodes take. A run that does not get it ends,
+// and begins the next time with what it lacked.
+func (m *reservation) retain(ctx context.Context, bytes int64) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	kept := m.parts[forOutputs] + bytes
+	m.parts[forOutputs] = kept
+	total := int64(0)
+	for _, n := range m.parts {
+		total += n
+	}
+	if total <= m.held.Size() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, outputsWait)
+	defer cancel()
+	err := m.held.Grow(ctx, min(total+outputsChunk, max(total, m.pool.budget.Total())))
+	if err == nil || errors.Is(ctx.Err(), context.Canceled) {
+		return nil // a run that ends takes no more
+	}
+	m.pool.updateEstimate(m.key, func(n *memoryEstimate) { n.outputs = max(n.outputs, 2*kept) })
+	if isTooLarge, ok := errors.AsType[membudget.TooLargeError](err); ok {
+		return m.pool.neverFits(isTooLarge)
+	}
+	return model.Errorf(model.AtlantideError, model.ClassTransient,
+		"what the run's resources gave takes more memory than there is now; what was done is recorded, and the rest is planned again")
+}
+
+// waitingForMemory is the outcome of a reconcile that waits for memory: nothing is written of a
+// wait that is over in a moment.
+func waitingForMemory(e *memoryWaitError, at stage) outcome {
+	o := outcome{label: labelMemory, keepConditions: true, requeue: retry.Memory}
+	if !e.long {
+		return o
+	}
+	o.keepConditions, o.reason, o.message, o.abnormal = false, v1alpha1.ReasonProgressing, clip.Message(e.Error()), condition.True(v1alpha1.ConditionReconciling)
+	o.waitsFor.Kind = v1alpha1.WaitMemory
+	if at == stageDestroy {
+		o.ready, o.reason = metav1.ConditionFalse, v1alpha1.ReasonDestroying
+	} else if e.unseen {
+		o.ready = metav1.ConditionUnknown
+	}
+	return o
+}
+
+// memoryMetrics tell how much of the budget is in use.
+type memoryMetrics struct {
+	pool                      atomic.Pointer[memoryPool] // nil before there is a reconciler
+	budget, reserved, waiting *prometheus.Desc
+}
+
+func newMemoryMetrics() *memoryMetrics {
+	desc := func(name, help string) *prometheus.Desc {
+		return prometheus.NewDesc("atlantide_memory_"+name, help, nil, nil)
+	}
+	return &memoryMetrics{
+		budget:   desc("budget_bytes", "Memory that the work on all Stacks may take together."),
+		reserved: desc("reserved_bytes", "Memory of the budget that is reserved."),
+		waiting:  desc("waiting", "Stacks that wait for memory."),
+	}
+}
+
+// Describe is for prometheus.
+func (m *memoryMetrics) Describe(ch chan<- *prometheus.Desc) {
+	for _, d := range []*prometheus.Desc{m.budget, m.reserved, m.waiting} {
+		ch <- d
+	}
+}
+
+// Collect is for prometheus.
+func (m *memoryMetrics) Collect(ch chan<- prometheus.Metric) {
+	n := m.pool.Load()
+	if n == nil {
+		return
+	}
+	ch <- prometheus.MustNewConstMetric(m.budget, prometheus.GaugeValue, float64(n.budget.Total()))
+	ch <- prometheus.MustNewConstMetric(m.reserved, prometheus.GaugeValue, float64(n.budget.Reserved()))
+	ch <- prometheus.MustNewConstMetric(m.waiting, prometheus.GaugeValue, float64(n.budget.Waiting()))
 }

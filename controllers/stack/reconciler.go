@@ -1,8 +1,3 @@
-// Package stack owns the reconcile of a Stack: the order of its steps, the approval
-// gate, deletion, and what status shows.
-//
-// What a plan is and how it is applied belongs to the engine, what is recorded to the
-// state store. It must never know a particular provider, nor how a lock is made.
 package stack
 
 import (
