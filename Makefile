@@ -30,12 +30,12 @@ help: ## List the targets.
 ##@ Use
 
 .PHONY: demo
-demo: deps devcluster build ## Show the operator at work in a real cluster; KEEP=1 leaves it up.
+demo: deps-postgres devcluster build ## Show the operator at work in a real cluster; KEEP=1 leaves it up.
 	@go build -o $(BIN)/demo ./hack/demo
 	@exec env KUBEBUILDER_ASSETS='$(ASSETS)' KEEP='$(KEEP)' $(BIN)/demo
 
 .PHONY: test
-test: deps devcluster $(BIN)/testcount ## Run every test, the vectors, and fuzz the language for TESTFUZZTIME (10s) a target; the last line counts.
+test: deps moto devcluster $(BIN)/testcount ## Run every test, the vectors, and fuzz the language for TESTFUZZTIME (10s) a target; the last line counts.
 	@KUBEBUILDER_ASSETS='$(ASSETS)' $(BIN)/testcount -beside 'FUZZPROCS=1 hack/tools/fuzz.sh $(TESTFUZZTIME) $(LANGUAGE)' \
 		-and 'go run ./hack/conformance' -- -timeout 9m ./...
 
@@ -77,9 +77,14 @@ test-long: test ## After test: more properties, the race detector, every fuzz ta
 generate: $(BIN)/controller-gen ## Write deepcopy functions, CRDs, RBAC, docs/resources.md, providers/schema.json and NOTICE from Go types, markers, schemas and modules.
 	@hack/tools/generate.sh .
 
-.PHONY: deps
-deps: ## Install PostgreSQL where it is missing (Debian and Ubuntu as root).
-	@hack/tools/deps.sh
+.PHONY: deps deps-postgres deps-venv
+deps: deps-postgres deps-venv ## Install PostgreSQL and python3-venv where they are missing (Debian and Ubuntu as root).
+deps-postgres deps-venv: deps-%:
+	@hack/tools/deps.sh $*
+
+.PHONY: moto
+moto: deps-venv ## Install moto, the AWS emulator of the tests, into .cache/moto; cached.
+	@$(PROGRESS) "installing moto" hack/tools/moto.sh $(CURDIR)/.cache/moto
 
 .PHONY: devcluster
 ifdef KUBEBUILDER_ASSETS
@@ -94,7 +99,7 @@ $(DEVCLUSTER)/.built: $(wildcard hack/devcluster/*)
 	@touch $@
 
 .PHONY: clean
-clean: ## Remove what was built; the control plane in .cache stays.
+clean: ## Remove what was built; the control plane and moto in .cache stay.
 	@rm -rf $(BIN)
 
 $(BIN)/controller-gen $(BIN)/golangci-lint: $(BIN)/%: hack/tools/versions.txt hack/tools/install.sh
