@@ -386,6 +386,13 @@ linters:
           files: ["$all", "!$test", "!**/hack/**"]
           deny:
             - {pkg: github.com/atlantide-org/atlantide-operator/hack, desc: "hack serves tests and developers only"}
+            - {pkg: github.com/atlantide-org/atlantide-operator/providers/aws/awstest, desc: "the emulator serves tests and demos only"}
+        aws-emulator:
+          list-mode: lax
+          files: ["**/providers/aws/awstest/**"]
+          deny:
+            - {pkg: github.com/aws, desc: "tests and demos that use the emulator build without the SDK"}
+            - {pkg: github.com/atlantide-org/atlantide-operator, desc: "the emulator knows nothing of what it tests"}
 
   exclusions:
     generated: strict

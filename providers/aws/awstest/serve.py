@@ -1,0 +1,25 @@
+"""Serves moto on a free loopback port, prints its URL, and exits when standard input is closed."""
+
+import logging
+import os
+import sys
+import threading
+
+from moto.moto_server.werkzeug_app import DomainDispatcherApplication, create_backend_app
+from werkzeug.serving import make_server
+
+moto = DomainDispatcherApplication(create_backend_app)
+lock = threading.Lock()
+
+
+def one_at_a_time(environ, start_response):
+    with lock:  # moto's backends are not thread-safe
+        return moto(environ, start_response)
+
+
+logging.getLogger("werkzeug").setLevel(logging.ERROR)
+server = make_server("127.0.0.1", 0, one_at_a_time, threaded=True)
+threading.Thread(target=server.serve_forever, daemon=True).start()
+print(f"http://127.0.0.1:{server.port}", flush=True)
+sys.stdin.read()
+os._exit(0)
