@@ -2,11 +2,9 @@ package main
 
 import (
 	"context"
-	"crypto/rand"
 	"fmt"
 	"os"
 	"path/filepath"
-	"time"
 
 	"go.uber.org/zap"
 
@@ -16,9 +14,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/providers"
-	"github.com/atlantide-org/atlantide-operator/providers/aws"
+	"github.com/atlantide-org/atlantide-operator/providers/builtin"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
-	"github.com/atlantide-org/atlantide-operator/providers/random"
 )
 
 // workspace is what a command works in that needs the engine: the project, the tree below
@@ -117,7 +114,7 @@ func newRegistry(p *project.Project, database string) (*providers.Registry, erro
 	if err != nil {
 		return nil, err
 	}
-	return providers.NewRegistry(files, random.New(rand.Reader, time.Now), aws.New())
+	return builtin.NewRegistry(builtin.Options{Local: files})
 }
 
 // ambientAccess lets providers act as whoever runs the command.

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	cryptorand "crypto/rand"
 	"errors"
 	"math/rand/v2"
 	"os"
@@ -25,10 +24,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/engine/state/postgres"
-	"github.com/atlantide-org/atlantide-operator/providers"
-	"github.com/atlantide-org/atlantide-operator/providers/aws"
+	"github.com/atlantide-org/atlantide-operator/providers/builtin"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
-	"github.com/atlantide-org/atlantide-operator/providers/random"
 )
 
 const logLevelDebug = zapcore.DebugLevel
@@ -104,10 +101,7 @@ func newManager(config *rest.Config, o *options) (manager.Manager, error) {
 
 func addStacks(mgr manager.Manager, config *rest.Config, o *options, installation string, metrics *stack.Metrics, store state.OperatorStore) (*stack.Reconciler, error) {
 	files := local.NewTenants(o.localDataRoot, o.localQuota, local.WithOrphans(store.Unowned))
-	registry, err := providers.NewRegistry(
-		providers.Count(files, metrics.CountProviderCall),
-		providers.Count(random.New(cryptorand.Reader, time.Now), metrics.CountProviderCall),
-		providers.Count(aws.New(), metrics.CountProviderCall))
+	registry, err := builtin.NewRegistry(builtin.Options{Local: files, CountCall: metrics.CountProviderCall})
 	if err != nil {
 		return nil, err
 	}

@@ -2,19 +2,15 @@ package main
 
 import (
 	"context"
-	"crypto/rand"
 	"embed"
 	"fmt"
 	"io/fs"
 	"strings"
-	"time"
 
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
-	"github.com/atlantide-org/atlantide-operator/providers"
-	"github.com/atlantide-org/atlantide-operator/providers/aws"
+	"github.com/atlantide-org/atlantide-operator/providers/builtin"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
-	"github.com/atlantide-org/atlantide-operator/providers/random"
 )
 
 // workload is a config and the number of resources that it declares.
@@ -83,7 +79,7 @@ func newCompiler(dir string) (*compiler, error) {
 	if err != nil {
 		return nil, err
 	}
-	registry, err := providers.NewRegistry(project, random.New(rand.Reader, time.Now), aws.New())
+	registry, err := builtin.NewRegistry(builtin.Options{Local: project})
 	if err != nil {
 		return nil, err
 	}

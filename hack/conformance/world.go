@@ -17,10 +17,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/engine/state/memory"
-	"github.com/atlantide-org/atlantide-operator/providers"
-	"github.com/atlantide-org/atlantide-operator/providers/aws"
+	"github.com/atlantide-org/atlantide-operator/providers/builtin"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
-	"github.com/atlantide-org/atlantide-operator/providers/random"
 )
 
 // world is what one case runs in: an empty working directory that first receives the
@@ -54,7 +52,7 @@ func newWorld(c *testCase) (*world, error) {
 	if err != nil {
 		return nil, err
 	}
-	registry, err := providers.NewRegistry(files, random.New(rand.Reader, time.Now), aws.New())
+	registry, err := builtin.NewRegistry(builtin.Options{Local: files})
 	if err != nil {
 		return nil, err
 	}

@@ -12,10 +12,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
-	"github.com/atlantide-org/atlantide-operator/providers"
-	"github.com/atlantide-org/atlantide-operator/providers/aws"
-	"github.com/atlantide-org/atlantide-operator/providers/local"
-	"github.com/atlantide-org/atlantide-operator/providers/random"
+	"github.com/atlantide-org/atlantide-operator/providers/builtin"
 )
 
 // block is a fenced block of a page. Comments right before it say what it is:
@@ -72,7 +69,7 @@ func blocks(text string) []block {
 
 // Every config that the documentation shows compiles, or is refused, as it says.
 func TestShownConfigs(t *testing.T) {
-	registry, err := providers.NewRegistry(local.NewTenants("", local.Quota{}), random.New(nil, nil), aws.New())
+	registry, err := builtin.NewRegistry(builtin.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

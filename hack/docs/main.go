@@ -13,10 +13,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/providers/aws"
-	"github.com/atlantide-org/atlantide-operator/providers/local"
-	"github.com/atlantide-org/atlantide-operator/providers/random"
+	"github.com/atlantide-org/atlantide-operator/providers/builtin"
 )
 
 func main() {
@@ -31,26 +28,16 @@ func main() {
 }
 
 func write(root string) error {
-	page, err := render(schemas())
+	page, err := render(builtin.Schemas())
 	if err != nil {
 		return err
 	}
 	if err := os.WriteFile(filepath.Join(root, "docs", "resources.md"), []byte(page), 0o644); err != nil {
 		return err
 	}
-	encoded, err := json.MarshalIndent(schemas(), "", " ")
+	encoded, err := json.MarshalIndent(builtin.Schemas(), "", " ")
 	if err != nil {
 		return err
 	}
 	return os.WriteFile(filepath.Join(root, "providers", "schema.json"), append(encoded, '\n'), 0o644)
-}
-
-// schemas are those of the providers that the programs are built with. They are read
-// alone, so that the providers need no folder, clock or randomness.
-func schemas() []*model.ProviderSchema {
-	return []*model.ProviderSchema{
-		local.NewTenants("", local.Quota{}).Schema(),
-		random.New(nil, nil).Schema(),
-		aws.New().Schema(),
-	}
 }

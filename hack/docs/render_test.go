@@ -8,11 +8,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/providers/builtin"
 )
 
 // The page is its own golden file.
 func TestResourcesPageIsCurrent(t *testing.T) {
-	want, err := render(schemas())
+	want, err := render(builtin.Schemas())
 	if err != nil {
 		t.Fatal(err)
 	}
