@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/version"
 )
 
 const greeting = `from atlantide.core import Stack
@@ -51,7 +52,7 @@ func TestRun(t *testing.T) {
 		stdout, stderr string   // exact stdout; "" = none
 		mentions       []string // in stderr
 	}{
-		{name: "version", reason: "before anything else is read", args: []string{"--version"}, stdout: "atlantide " + version + "\n"},
+		{name: "version", reason: "before anything else is read", args: []string{"--version"}, stdout: "atlantide " + version.String() + "\n"},
 		{name: "a good config", reason: "counts its resources", args: []string{"validate", "infra.py"}, stdout: "ok infra.py — 2 resource(s), no cycles\n"},
 		{name: "an input with a dash", reason: "-var is --var", args: []string{"validate", "infra.py", "-var", "text=a=b"}, stdout: "ok infra.py — 2 resource(s), no cycles\n"},
 		{
@@ -92,7 +93,7 @@ func TestRun(t *testing.T) {
 		{name: "a global option behind the command", reason: "where it stands is told", args: []string{"validate", "infra.py", "--debug"}, code: 1, mentions: []string{"--debug", "before the command", "Usage:"}},
 		{name: "no command", reason: "usage follows", code: 1, mentions: []string{"Usage:"}},
 		{name: "a profile that is not there", reason: "the file is named", args: []string{"-P", "prod", "validate", "infra.py"}, code: 1, mentions: []string{"'prod'", "atlantide.toml"}},
-		{name: "version before all", reason: "what stands behind is not read", args: []string{"-P", "x", "--version", "--nope"}, stdout: "atlantide " + version + "\n"},
+		{name: "version before all", reason: "what stands behind is not read", args: []string{"-P", "x", "--version", "--nope"}, stdout: "atlantide " + version.String() + "\n"},
 		{name: "a var without a value", reason: "it is quoted", args: []string{"validate", "infra.py", "--var", "text"}, code: 1, mentions: []string{"'text'"}},
 		{name: "an unknown command", reason: "usage follows", args: []string{"vlidate"}, code: 1, mentions: []string{"'vlidate'", "did you mean 'validate'?", "Usage:"}},
 		{name: "an unknown flag", reason: "usage follows", args: []string{"validate", "--nope"}, code: 1, mentions: []string{"--nope", "Usage:"}},

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
@@ -95,7 +96,7 @@ func formatIn(args []string) string {
 // fail tells an error in the form that was asked for and is the exit code.
 func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err error) int {
 	if errors.Is(err, errVersion) {
-		_, err := a.out.Write([]byte("atlantide " + version + "\n"))
+		_, err := a.out.Write([]byte("atlantide " + version.String() + "\n"))
 		if err == nil {
 			return exitOK
 		}

@@ -15,8 +15,6 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-const version = "0.1.0"
-
 // Environment variables of global options; the option beats its variable.
 const (
 	envDebug    = "ATLANTIDE_DEBUG"

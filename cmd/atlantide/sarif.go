@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
@@ -21,7 +22,7 @@ const (
 // one.
 func printSARIF(w io.Writer, at repository, list []model.Diagnostic, succeeded bool) error {
 	run := sarifRun{
-		Tool:        sarifTool{Driver: sarifDriver{Name: "atlantide", Version: version, InformationURI: homepage, Rules: []sarifRule{}}},
+		Tool:        sarifTool{Driver: sarifDriver{Name: "atlantide", Version: version.String(), InformationURI: homepage, Rules: []sarifRule{}}},
 		Invocations: []sarifInvocation{{ExecutionSuccessful: succeeded}},
 		ColumnKind:  "unicodeCodePoints",
 		Results:     []sarifResult{},

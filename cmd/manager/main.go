@@ -22,12 +22,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/logtext"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
 func main() {
 	o, err := parse(os.Args[1:], os.Stderr)
 	if errors.Is(err, flag.ErrHelp) {
+		return
+	}
+	if errors.Is(err, errVersion) {
+		fmt.Println("manager", version.String())
 		return
 	}
 	if err != nil {
@@ -106,7 +111,7 @@ func run(ctx context.Context, log logr.Logger, o *options) error {
 	metrics.Registry.MustRegister(ready.storeGauge())
 	go ready.watchStore(ctx, w.store.Check)
 	go ready.watch(ctx, log, w.check)
-	log.Info("the operator starts", "installation", installation, "leaseNamespace", o.leaseNamespace)
+	log.Info("the operator starts", "version", version.String(), "installation", installation, "leaseNamespace", o.leaseNamespace)
 	err = w.manager.Start(ctx)
 	// Who loses the election does not wait for its runs, which have no lock any more either.
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastWords)

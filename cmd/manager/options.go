@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -25,6 +26,9 @@ const maxMemory = 4 << 30
 
 // minMemoryTotal is what a few ordinary Stacks take.
 const minMemoryTotal = 128 << 20
+
+// errVersion is returned by parse for --version, which needs no other flag.
+var errVersion = errors.New("version requested")
 
 // options are the flags.
 type options struct {
@@ -85,8 +89,12 @@ func parse(args []string, output io.Writer) (*options, error) {
 	f.BoolVar(&o.leaderElect, "leader-elect", false, "let one of several replicas work; what keeps runs apart are the Leases, with or without it")
 	f.StringVar(&o.logFormat, "log-format", "json", "json or console")
 	f.BoolVar(&o.verbose, "verbose", false, "log details as well")
+	printVersion := f.Bool("version", false, "print the version")
 	if err := f.Parse(args); err != nil {
 		return nil, err
+	}
+	if *printVersion {
+		return nil, errVersion
 	}
 	if o.stateDSN == "" {
 		o.stateDSN = os.Getenv(envDSN)
