@@ -50,6 +50,12 @@ const (
 	ReasonPolicyViolation = "PolicyViolation"
 	// ReasonSecretsUnavailable: a secret, or the key to seal with, cannot be had.
 	ReasonSecretsUnavailable = "SecretsUnavailable"
+	// ReasonCredentialsMissing: a run has no credentials for a provider, or they are rejected.
+	ReasonCredentialsMissing = "CredentialsMissing"
+	// ReasonCredentialsExpired: the credentials have expired and could not be renewed.
+	ReasonCredentialsExpired = "CredentialsExpired"
+	// ReasonWrongAccount: the credentials belong to an account that the Stack must not change.
+	ReasonWrongAccount = "WrongAccount"
 	// ReasonPreventDestroy: a guarded resource would be destroyed.
 	ReasonPreventDestroy = "PreventDestroy"
 	// ReasonLeaseHeld: another run holds this Stack's lock.
@@ -83,6 +89,8 @@ const (
 	EventDestroyed              = "Destroyed"
 	// EventApproved: a run started under an approval; the note names digest and field manager.
 	EventApproved = "Approved"
+	// EventApprovalVoid: the account, region or endpoint was edited after the plan was approved.
+	EventApprovalVoid = "ApprovalVoid"
 	// EventPurged: a partition that nobody owns was forgotten, and its local files deleted.
 	EventPurged = "Purged"
 	// EventPurgeRefused: what a request to purge names is not purged; the note says why.

@@ -34,6 +34,9 @@ func TestSchema(t *testing.T) {
 		}
 		return "  source: {inline: {entrypoint: f0, files: {" + b.String() + "}}}\n"
 	}
+	const role = "roleARN: 'arn:aws:iam::111111111111:role/team/deployer'"
+	credentials := func(fields string) string { return inlineSource + "  credentials: [{provider: aws, " + fields + "}]\n" }
+	settings := func(fields string) string { return inlineSource + "  providers: [{provider: aws, " + fields + "}]\n" }
 	cases := []struct {
 		reason, spec string
 		want         string // "" = accepted
@@ -71,6 +74,26 @@ func TestSchema(t *testing.T) {
 		{"a key that is a path", inlineSource + "  secrets: {refs: [{name: a, secretKeyRef: {name: app, key: a/b}}]}\n", "spec.secrets.refs[0].secretKeyRef.key"},
 		{"two references of one name", inlineSource + "  secrets: {refs: [{name: a, secretKeyRef: {name: x, key: k}}, {name: a, secretKeyRef: {name: y, key: k}}]}\n", "Duplicate value"},
 		{"a field of secrets that does not exist", inlineSource + "  secrets: {prefix: /app}\n", `unknown field "spec.secrets.prefix"`},
+		{"a token for a role", credentials("serviceAccountName: deployer, " + role), ""},
+		{"keys for a role", credentials("secretRef: {name: aws}, externalID: team-a, " + role), ""},
+		{"the operator's identity for a role", credentials(role), ""},
+		{"a token and keys", credentials("serviceAccountName: a, secretRef: {name: aws}, " + role), "at most one of serviceAccountName and secretRef"},
+		{"a token without a role", credentials("serviceAccountName: a"), "serviceAccountName needs roleARN"},
+		{"a chosen external id for the operator's identity", credentials("externalID: team-b, " + role), "externalID needs secretRef and roleARN"},
+		{"a user as a role", credentials("roleARN: 'arn:aws:iam::111111111111:user/a'"), "spec.credentials[0].roleARN"},
+		{"keys of another namespace", credentials("secretRef: {name: other/aws}"), "spec.credentials[0].secretRef.name"},
+		{"credentials for a provider that takes none", inlineSource + "  credentials: [{provider: local}]\n", `supported values: "aws"`},
+		{"every setting", settings("region: us-gov-west-1, endpoint: 'http://moto:5000', allowedAccountIds: ['011111111111'], defaultTags: {team: a}, " +
+			"aliases: [{name: dns, region: eu-north-1, allowedAccountIds: ['222222222222'], credentials: {secretRef: {name: dns}}}]"), ""},
+		{"a host as a region", settings("region: eu-north-1.example.com"), "spec.providers[0].region"},
+		{"an endpoint with a password", settings("endpoint: 'https://a:b@moto'"), "spec.providers[0].endpoint"},
+		{"an empty list that would allow every account", settings("allowedAccountIds: []"), "should have at least 1 items"},
+		{"a short account id", settings("allowedAccountIds: ['1']"), "spec.providers[0].allowedAccountIds[0]"},
+		{"an alias without credentials", settings("aliases: [{name: dns}]"), "aliases[0].credentials: Required value"},
+		{"an alias without a name", settings("aliases: [{name: '', credentials: {}}]"), "aliases[0].name"},
+		{"the rules of credentials hold in an alias", settings("aliases: [{name: dns, credentials: {serviceAccountName: a}}]"), "serviceAccountName needs roleARN"},
+		{"an ownership tag", settings("defaultTags: {'Atlantide:owner': x}"), "which are reserved"},
+		{"a long tag key", settings("defaultTags: {" + strings.Repeat("k", 129) + ": x}"), "1 to 128 characters"},
 		{"a field that does not exist", inlineSource + "  mode: PlanOnly\n", `unknown field "spec.mode"`},
 		{"a field that does not exist, deeper", inlineSource + "  approval: {planDigest: x}\n", `unknown field "spec.approval.planDigest"`},
 	}

@@ -71,6 +71,21 @@ type StackSpec struct {
 	// +optional
 	Secrets *StackSecrets `json:"secrets,omitempty"`
 
+	// Credentials say, per provider, how runs authenticate. Planning needs none. Absent means
+	// the operator's own identity, if the operator's flags allow that.
+	// +optional
+	// +listType=map
+	// +listMapKey=provider
+	// +kubebuilder:validation:MaxItems=1
+	Credentials []ProviderCredentials `json:"credentials,omitempty"`
+
+	// Providers are the settings of providers. Absent means their defaults.
+	// +optional
+	// +listType=map
+	// +listMapKey=provider
+	// +kubebuilder:validation:MaxItems=1
+	Providers []ProviderSettings `json:"providers,omitempty"`
+
 	// Suspend stops new work; a run that is going on ends at its next checkpoint. A
 	// deletion is still seen: with policy Orphan it goes through, with policy Destroy
 	// it waits. Absent means false.

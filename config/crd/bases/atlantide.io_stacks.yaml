@@ -100,6 +100,70 @@ spec:
                     - Never
                     type: string
                 type: object
+              credentials:
+                description: |-
+                  Credentials say, per provider, how runs authenticate. Planning needs none. Absent means
+                  the operator's own identity, if the operator's flags allow that.
+                items:
+                  description: ProviderCredentials are the credentials of a provider's
+                    default account.
+                  properties:
+                    externalID:
+                      description: ExternalID is sent when roleARN is assumed with
+                        the keys of secretRef. Absent means none.
+                      maxLength: 1224
+                      minLength: 2
+                      pattern: ^[-A-Za-z0-9_+=,.@:/]+$
+                      type: string
+                    provider:
+                      description: Provider is the provider that uses them.
+                      enum:
+                      - aws
+                      type: string
+                    roleARN:
+                      description: RoleARN is the IAM role to assume. Absent means
+                        that the identity is used directly.
+                      maxLength: 640
+                      pattern: ^arn:aws(-[a-z]+)*:iam::[0-9]{12}:role/[-A-Za-z0-9_+=,.@/]+$
+                      type: string
+                    secretRef:
+                      description: |-
+                        SecretRef is a Secret with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and optionally
+                        AWS_SESSION_TOKEN. The account of spec.serviceAccountName must be allowed to get it.
+                      properties:
+                        name:
+                          description: Name of the Secret.
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    serviceAccountName:
+                      description: |-
+                        ServiceAccountName is a service account of the Stack's namespace whose token is exchanged
+                        for roleARN. The account of spec.serviceAccountName must be allowed to create that token.
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                  required:
+                  - provider
+                  type: object
+                  x-kubernetes-validations:
+                  - message: credentials must have at most one of serviceAccountName
+                      and secretRef
+                    rule: '!(has(self.serviceAccountName) && has(self.secretRef))'
+                  - message: serviceAccountName needs roleARN, the role that its token
+                      is exchanged for
+                    rule: '!has(self.serviceAccountName) || has(self.roleARN)'
+                  - message: externalID needs secretRef and roleARN; a token takes
+                      none, and the operator sets it for its own identity
+                    rule: '!has(self.externalID) || (has(self.secretRef) && has(self.roleARN))'
+                maxItems: 1
+                type: array
+                x-kubernetes-list-map-keys:
+                - provider
+                x-kubernetes-list-type: map
               deletion:
                 description: |-
                   Deletion says what becomes of the resources when the Stack is deleted. Absent
@@ -180,6 +244,164 @@ spec:
                     - None
                     type: string
                 type: object
+              providers:
+                description: Providers are the settings of providers. Absent means
+                  their defaults.
+                items:
+                  description: ProviderSettings are the settings of one provider.
+                    They hold no secret.
+                  properties:
+                    aliases:
+                      description: Aliases are further accounts, at most 16, which
+                        a resource selects with provider_alias.
+                      items:
+                        description: ProviderAlias is a further account of a provider.
+                        properties:
+                          allowedAccountIds:
+                            description: |-
+                              AllowedAccountIDs, 1 to 32, are the only accounts that the credentials may belong to.
+                              Absent means any account, or for an alias the provider's list.
+                            items:
+                              maxLength: 12
+                              pattern: ^[0-9]{12}$
+                              type: string
+                            maxItems: 32
+                            minItems: 1
+                            type: array
+                            x-kubernetes-list-type: set
+                          credentials:
+                            description: Credentials are the alias's own; it never
+                              uses those of spec.credentials.
+                            properties:
+                              externalID:
+                                description: ExternalID is sent when roleARN is assumed
+                                  with the keys of secretRef. Absent means none.
+                                maxLength: 1224
+                                minLength: 2
+                                pattern: ^[-A-Za-z0-9_+=,.@:/]+$
+                                type: string
+                              roleARN:
+                                description: RoleARN is the IAM role to assume. Absent
+                                  means that the identity is used directly.
+                                maxLength: 640
+                                pattern: ^arn:aws(-[a-z]+)*:iam::[0-9]{12}:role/[-A-Za-z0-9_+=,.@/]+$
+                                type: string
+                              secretRef:
+                                description: |-
+                                  SecretRef is a Secret with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and optionally
+                                  AWS_SESSION_TOKEN. The account of spec.serviceAccountName must be allowed to get it.
+                                properties:
+                                  name:
+                                    description: Name of the Secret.
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                              serviceAccountName:
+                                description: |-
+                                  ServiceAccountName is a service account of the Stack's namespace whose token is exchanged
+                                  for roleARN. The account of spec.serviceAccountName must be allowed to create that token.
+                                maxLength: 253
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                type: string
+                            type: object
+                            x-kubernetes-validations:
+                            - message: credentials must have at most one of serviceAccountName
+                                and secretRef
+                              rule: '!(has(self.serviceAccountName) && has(self.secretRef))'
+                            - message: serviceAccountName needs roleARN, the role
+                                that its token is exchanged for
+                              rule: '!has(self.serviceAccountName) || has(self.roleARN)'
+                            - message: externalID needs secretRef and roleARN; a token
+                                takes none, and the operator sets it for its own identity
+                              rule: '!has(self.externalID) || (has(self.secretRef)
+                                && has(self.roleARN))'
+                          endpoint:
+                            description: |-
+                              Endpoint is the URL of every service, for an emulator or a proxy. The operator's flag
+                              --aws-allowed-endpoints must list it. Absent means AWS itself, also for an alias.
+                            maxLength: 512
+                            pattern: ^https?://[^\s@?#]+$
+                            type: string
+                          name:
+                            description: Name is the value of provider_alias that
+                              selects it.
+                            maxLength: 63
+                            pattern: ^[A-Za-z0-9][-A-Za-z0-9_]*$
+                            type: string
+                          region:
+                            description: |-
+                              Region is used for resource types that have no region of their own. Absent means
+                              us-east-1, or for an alias the provider's region.
+                            maxLength: 32
+                            pattern: ^[a-z]{2,4}(-[a-z]+){1,2}-[0-9]{1,2}$
+                            type: string
+                        required:
+                        - credentials
+                        - name
+                        type: object
+                      maxItems: 16
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - name
+                      x-kubernetes-list-type: map
+                    allowedAccountIds:
+                      description: |-
+                        AllowedAccountIDs, 1 to 32, are the only accounts that the credentials may belong to.
+                        Absent means any account, or for an alias the provider's list.
+                      items:
+                        maxLength: 12
+                        pattern: ^[0-9]{12}$
+                        type: string
+                      maxItems: 32
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: set
+                    defaultTags:
+                      additionalProperties:
+                        description: TagValue is the value of a tag.
+                        maxLength: 256
+                        type: string
+                      description: |-
+                        DefaultTags, at most 32, are given to every resource that has tags. The tags of the
+                        configuration's stacks and resources override them.
+                      maxProperties: 32
+                      type: object
+                      x-kubernetes-validations:
+                      - message: a key of defaultTags must have 1 to 128 characters
+                        rule: self.all(key, size(key) >= 1 && size(key) <= 128)
+                      - message: a key of defaultTags must not start with 'aws:',
+                          'atlantide:' or '$', which are reserved
+                        rule: self.all(key, !key.matches('^(?i)(aws:|atlantide:|[$])'))
+                    endpoint:
+                      description: |-
+                        Endpoint is the URL of every service, for an emulator or a proxy. The operator's flag
+                        --aws-allowed-endpoints must list it. Absent means AWS itself, also for an alias.
+                      maxLength: 512
+                      pattern: ^https?://[^\s@?#]+$
+                      type: string
+                    provider:
+                      description: Provider is the provider that they configure.
+                      enum:
+                      - aws
+                      type: string
+                    region:
+                      description: |-
+                        Region is used for resource types that have no region of their own. Absent means
+                        us-east-1, or for an alias the provider's region.
+                      maxLength: 32
+                      pattern: ^[a-z]{2,4}(-[a-z]+){1,2}-[0-9]{1,2}$
+                      type: string
+                  required:
+                  - provider
+                  type: object
+                maxItems: 1
+                type: array
+                x-kubernetes-list-map-keys:
+                - provider
+                x-kubernetes-list-type: map
               retryInterval:
                 description: |-
                   RetryInterval is the time after which a failed run is tried again, at least 5s.
