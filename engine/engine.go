@@ -48,6 +48,8 @@ type CompileOptions struct {
 	Inputs map[string]any
 	Envs   []string // nil = every declared environment
 	Fuel   int64    // steps; 0 = 5,000,000
+	// DefaultTags act as the tags of a stack that encloses the whole config.
+	DefaultTags map[string]string
 	// MaxNodes bounds the resources that a config may declare, and its outputs;
 	// 0 = 100,000.
 	MaxNodes int

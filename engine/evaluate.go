@@ -17,6 +17,7 @@ func (e *Engine) evaluate(ctx context.Context, source Source, options CompileOpt
 		Fuel:    options.Fuel,
 		Source:  options.Source,
 
+		DefaultTags:   options.DefaultTags,
 		MaxNodes:      options.MaxNodes,
 		MaxTotalBytes: options.Memory,
 	})

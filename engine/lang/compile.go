@@ -43,6 +43,8 @@ type Options struct {
 	Inputs  map[string]any // model.Values
 	Envs    []string       // requested environments; nil = all declared
 	Fuel    int64          // steps; 0 = 5,000,000 (lang.md §7.3)
+	// DefaultTags act as the tags of a stack that encloses the whole config.
+	DefaultTags map[string]string
 	// Source is the tree of files that came with the config: what its paths name, and
 	// its components; nil = none. Only what the config names is read.
 	Source fs.FS

@@ -49,7 +49,7 @@ func newEvaluation(o Options, meter *py.Meter, file string, lines []string) *eva
 		file:     file,
 		lines:    lines,
 		schema:   &schemaBase{},
-		ambient:  ambient{stack: model.DefaultStack},
+		ambient:  ambient{stack: model.DefaultStack, tags: tagsDict(o.DefaultTags)},
 		registry: newRegistry(o.MaxNodes),
 		consumed: map[string]any{},
 		defaults: map[string]string{},

@@ -1,6 +1,9 @@
 package lang
 
 import (
+	"maps"
+	"slices"
+
 	"go.starlark.net/starlark"
 
 	"github.com/atlantide-org/atlantide-operator/engine/lang/py"
@@ -83,6 +86,18 @@ func (s *stack) enter(a ambient) (ambient, starlark.Value, error) { //nolint:unp
 		inner.prefix = a.prefix
 	}
 	return inner, s, nil
+}
+
+// tagsDict converts tags to a dict with sorted keys; nil if there are none.
+func tagsDict(tags map[string]string) *starlark.Dict {
+	if len(tags) == 0 {
+		return nil
+	}
+	dict := starlark.NewDict(len(tags))
+	for _, key := range slices.Sorted(maps.Keys(tags)) {
+		_ = dict.SetKey(starlark.String(key), starlark.String(tags[key])) // a new dict accepts every string
+	}
+	return dict
 }
 
 // payOverlay takes the cost of an overlay.
