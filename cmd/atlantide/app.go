@@ -2,13 +2,14 @@ package main
 
 import (
 	"io"
-	"os"
+
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 )
 
 // app wires together what the commands of one invocation share. A command with several steps is
 // a type of its own that embeds it; a function that only prints takes the console.
 type app struct {
-	*console
+	*terminal.Console
 
 	globals  *globalOptions
 	log      *logger
@@ -18,12 +19,12 @@ type app struct {
 }
 
 func newApp(stdin io.Reader, stdout, stderr io.Writer) *app {
-	con := &console{in: stdin, out: newScreen(stdout, os.Getenv), err: newScreen(stderr, os.Getenv)}
+	con := terminal.NewConsole(stdin, stdout, stderr)
 	globals, log := &globalOptions{}, newLogger(stderr)
 	projects := &projectOpener{globals: globals, log: log}
 	return &app{
-		console: con, globals: globals, log: log, projects: projects,
-		states: &stateOpener{console: con, projects: projects, log: log},
-		runs:   &runMonitor{console: con, log: log},
+		Console: con, globals: globals, log: log, projects: projects,
+		states: &stateOpener{Console: con, projects: projects, log: log},
+		runs:   &runMonitor{Console: con, log: log},
 	}
 }

@@ -151,7 +151,7 @@ func (c *applyCommand) apply(cmd *cobra.Command, args []string) error {
 }
 
 func (c *applyCommand) applyIn(ctx context.Context, w *workspace, e *evaluated) error {
-	at, err := c.states.target(ctx, w.Project, &c.place, c.told(c.format.json))
+	at, err := c.states.target(ctx, w.Project, &c.place, c.Messages(c.format.json))
 	if err != nil {
 		return err
 	}
@@ -159,7 +159,7 @@ func (c *applyCommand) applyIn(ctx context.Context, w *workspace, e *evaluated) 
 	if err := c.runs.configure(w.engine, w.Project, at.settings, c.run.most); err != nil {
 		return err
 	}
-	at.banner(c.told(c.format.json))
+	at.banner(c.Messages(c.format.json))
 	p, err := w.plan(ctx, e, &c.options, at)
 	if err != nil {
 		return err
@@ -204,7 +204,7 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 		// A deploy reports also that there was nothing to do.
 		if p.refused != nil || c.dryRun || nothing && !c.deploys {
 			applied := false
-			if err := printPlanDocument(c.console, p, c.view.values, planDocument{DryRun: &c.dryRun, Applied: &applied}); err != nil {
+			if err := printPlanDocument(c.Console, p, c.view.values, planDocument{DryRun: &c.dryRun, Applied: &applied}); err != nil {
 				return false, err
 			}
 			return true, p.exit(c.detailed)
@@ -213,11 +213,11 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 			return false, nil
 		}
 		for _, warning := range p.evaluated.Warnings {
-			printWarning(c.err, warning)
+			printWarning(c.Err, warning)
 		}
-		return false, c.askable(&c.run.confirmFlags, true)
+		return false, c.run.canAsk(c.Console, true)
 	}
-	if err := printPlanText(c.console, p, &c.view); err != nil {
+	if err := printPlanText(c.Console, p, &c.view); err != nil {
 		return false, err
 	}
 	switch {
@@ -226,12 +226,12 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 	case drifted != nil:
 		return false, drifted
 	case c.dryRun:
-		if _, err := fmt.Fprintln(c.out, "(dry run — no changes made)"); err != nil {
+		if _, err := fmt.Fprintln(c.Out, "(dry run — no changes made)"); err != nil {
 			return false, err
 		}
 		return true, p.exit(c.detailed)
 	case nothing && !c.deploys:
-		_, err := fmt.Fprintln(c.out, "nothing to apply")
+		_, err := fmt.Fprintln(c.Out, "nothing to apply")
 		return true, err
 	case nothing:
 		return false, nil
@@ -240,7 +240,7 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 	if !p.HasPending() {
 		question = "Record these outputs?"
 	}
-	return false, c.confirm(ctx, &c.run.confirmFlags, question)
+	return false, c.run.ask(ctx, c.Console, question)
 }
 
 var wholeDigest = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
@@ -268,9 +268,9 @@ func (p *planned) expected(digest, look string) error {
 func (c *applyCommand) nothingLeft(p *planned) error {
 	if c.format.json {
 		applied := false
-		return printPlanDocument(c.console, p, c.view.values, planDocument{DryRun: &c.dryRun, Applied: &applied})
+		return printPlanDocument(c.Console, p, c.view.values, planDocument{DryRun: &c.dryRun, Applied: &applied})
 	}
-	_, err := fmt.Fprintln(c.out, "nothing to apply")
+	_, err := fmt.Fprintln(c.Out, "nothing to apply")
 	return err
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -379,7 +380,7 @@ func TestToldAfterAnInterrupt(t *testing.T) {
 // On a terminal a run says how far it is, and leaves nothing of that behind.
 func TestProgress(t *testing.T) {
 	var told bytes.Buffer
-	b := newProgress(screen{Writer: &told, width: 30}, &plan.Plan{Changes: []plan.Change{{NodeID: "s:t.T:a", Action: plan.Create}, {NodeID: "s:t.T:b", Action: plan.Noop}}})
+	b := newProgress(terminal.Screen{Writer: &told, Width: 30}, &plan.Plan{Changes: []plan.Change{{NodeID: "s:t.T:a", Action: plan.Create}, {NodeID: "s:t.T:b", Action: plan.Noop}}})
 	for _, e := range []apply.Event{
 		{Phase: "run_start"}, {Phase: "node_start", NodeID: "s:t.T:a"},
 		{Phase: apply.EventProgress, NodeID: "s:t.T:a", Detail: map[string]any{"message": "booting"}}, {Phase: "node_finish", NodeID: "s:t.T:a"},
@@ -393,7 +394,7 @@ func TestProgress(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	told.Reset()
-	b = newProgress(screen{Writer: &told}, &plan.Plan{})
+	b = newProgress(terminal.Screen{Writer: &told}, &plan.Plan{})
 	b.tell(apply.Event{Phase: "node_start", NodeID: "s:t.T:a"})
 	if told.Len() > 0 {
 		t.Errorf("%q is written where nobody looks", told.String())

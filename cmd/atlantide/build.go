@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -52,7 +52,7 @@ func newBuild(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return printBuilt(a.console, format.json, result, built)
+			return printBuilt(a.Console, format.json, result, built)
 		},
 	}
 	config.register(cmd)
@@ -97,25 +97,25 @@ func newArtifactFile(name string, data []byte, a *ir.Artifact) *artifactFile {
 	return &artifactFile{name: name, checksum: hex.EncodeToString(sum[:]), bytes: len(data), Artifact: a}
 }
 
-func printBuilt(con *console, asJSON bool, e *evaluated, built *artifactFile) error {
+func printBuilt(con *terminal.Console, asJSON bool, e *evaluated, built *artifactFile) error {
 	if asJSON {
 		for _, warning := range e.Warnings {
-			printWarning(con.err, warning)
+			printWarning(con.Err, warning)
 		}
 		document := built.document()
 		document.Config = e.Config
 		document.Diagnostics = diagnosticBodies(e.Warnings)
-		return printJSON(con.out, document)
+		return printJSON(con.Out, document)
 	}
 	for _, warning := range e.Warnings {
-		printWarning(con.out, warning)
+		printWarning(con.Out, warning)
 	}
-	return con.out.verdict("built", built.summary())
+	return con.Out.Success("built", built.summary())
 }
 
 // summary is the line of a built artifact (cli.md 15).
 func (f *artifactFile) summary() string {
-	text := fmt.Sprintf("%s — %d nodes, hash %s…, pins %s", oneLine(f.name), len(f.Document.Nodes), f.Hash[:shownHash], pinsText(f.Pins, 0))
+	text := fmt.Sprintf("%s — %d nodes, hash %s…, pins %s", safetext.Name(f.name), len(f.Document.Nodes), f.Hash[:shownHash], pinsText(f.Pins, 0))
 	if len(f.ComponentPins) > 0 {
 		text += ", components " + pinsText(f.ComponentPins, shownHash)
 	}
@@ -164,10 +164,4 @@ func present(pins map[string]string) map[string]string {
 	out := map[string]string{}
 	maps.Copy(out, pins)
 	return out
-}
-
-// verdict writes the closing line of a command, its first word in the colour of success.
-func (s screen) verdict(word, text string) error {
-	_, err := fmt.Fprintln(s, s.in(good, word)+strings.TrimPrefix(s.wrapped(word+" "+safetext.Line(text)), word))
-	return err
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
@@ -15,7 +16,7 @@ import (
 // completionShells are those that a completion script can be written for.
 var completionShells = []string{"bash", "fish", "powershell", "zsh"}
 
-func newCompletion(con *console) *cobra.Command {
+func newCompletion(con *terminal.Console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "completion [OPTIONS] SHELL",
 		Short: "Print the completion script of a shell",
@@ -34,7 +35,7 @@ func newCompletion(con *console) *cobra.Command {
 }
 
 // showCompletion prints the script of the user's shell.
-func showCompletion(con *console, root *cobra.Command) error {
+func showCompletion(con *terminal.Console, root *cobra.Command) error {
 	shell := filepath.Base(os.Getenv("SHELL"))
 	if !slices.Contains(completionShells, shell) {
 		return model.Errorf(model.AtlantideError, model.ClassUser,
@@ -44,16 +45,16 @@ func showCompletion(con *console, root *cobra.Command) error {
 }
 
 // writeCompletion prints the script that completes command lines in one of the shells.
-func writeCompletion(con *console, root *cobra.Command, shell string) error {
+func writeCompletion(con *terminal.Console, root *cobra.Command, shell string) error {
 	switch shell {
 	case "bash":
-		return root.GenBashCompletionV2(con.out, true)
+		return root.GenBashCompletionV2(con.Out, true)
 	case "fish":
-		return root.GenFishCompletion(con.out, true)
+		return root.GenFishCompletion(con.Out, true)
 	case "powershell":
-		return root.GenPowerShellCompletionWithDesc(con.out)
+		return root.GenPowerShellCompletionWithDesc(con.Out)
 	default:
-		return root.GenZshCompletion(con.out)
+		return root.GenZshCompletion(con.Out)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
@@ -60,7 +61,7 @@ func (c *destroyCommand) destroy(ctx context.Context) error {
 		return err
 	}
 	defer w.Close()
-	at, err := c.states.target(ctx, w.Project, &c.place, c.out)
+	at, err := c.states.target(ctx, w.Project, &c.place, c.Out)
 	if err != nil {
 		return err
 	}
@@ -68,16 +69,16 @@ func (c *destroyCommand) destroy(ctx context.Context) error {
 	if err := c.runs.configure(w.engine, w.Project, at.settings, c.run.most); err != nil {
 		return err
 	}
-	at.banner(c.out)
+	at.banner(c.Out)
 	p, err := c.destruction(ctx, w, at)
 	if err != nil || p == nil {
 		return err
 	}
 	if c.dryRun {
-		_, err := fmt.Fprintln(c.out, "(dry run — no changes made)")
+		_, err := fmt.Fprintln(c.Out, "(dry run — no changes made)")
 		return err
 	}
-	if err := c.confirm(ctx, &c.run.confirmFlags, "Destroy these resources?"); err != nil {
+	if err := c.run.ask(ctx, c.Console, "Destroy these resources?"); err != nil {
 		return err
 	}
 	return c.runDestruction(ctx, w, at, p)
@@ -90,7 +91,7 @@ func (c *destroyCommand) destruction(ctx context.Context, w *workspace, at *targ
 		return nil, err
 	}
 	if len(snapshot.Rows) == 0 && len(snapshot.Pending) == 0 && len(snapshot.Outputs) == 0 {
-		_, err := fmt.Fprintln(c.out, c.out.in(faint, "the state is empty; there is nothing to destroy"))
+		_, err := fmt.Fprintln(c.Out, c.Out.Styled(terminal.Faint, "the state is empty; there is nothing to destroy"))
 		return nil, err
 	}
 	known, err := session(w.Project, at.given)
@@ -102,7 +103,7 @@ func (c *destroyCommand) destruction(ctx context.Context, w *workspace, at *targ
 		return nil, refused
 	}
 	p := &planned{Plan: found, session: known, label: at.Label, refused: refused}
-	text := found.TextWith(plan.TextOptions{Paint: c.out.paint})
+	text := found.TextWith(plan.TextOptions{Paint: painter(c.Out)})
 	if len(c.targets)+len(c.envs) > 0 {
 		text = fmt.Sprintf("%d of %d recorded resource(s)\n", found.Summary().Delete, len(found.Changes)) + text
 	}
@@ -113,7 +114,7 @@ func (c *destroyCommand) destruction(ctx context.Context, w *workspace, at *targ
 	if digest != "" {
 		text += "\ndigest: " + digest + "\n"
 	}
-	if _, err := fmt.Fprint(c.out, text); err != nil {
+	if _, err := fmt.Fprint(c.Out, text); err != nil {
 		return nil, err
 	}
 	if refused != nil {

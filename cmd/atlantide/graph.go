@@ -8,10 +8,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/graph"
 	"github.com/atlantide-org/atlantide-operator/engine/graph/draw"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
@@ -50,7 +52,7 @@ func newGraph(a *app) *cobra.Command {
 			}
 			defer w.Close()
 			for _, warning := range e.Warnings {
-				printWarning(a.err, warning)
+				printWarning(a.Err, warning)
 			}
 			var marks map[string]graph.Mark
 			var refused error
@@ -63,7 +65,7 @@ func newGraph(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := deliverGraph(a.console, w, e, text, to, cmd.Flags().Changed("output")); err != nil {
+			if err := deliverGraph(a.Console, w, e, text, to, cmd.Flags().Changed("output")); err != nil {
 				return err
 			}
 			return refused
@@ -102,7 +104,7 @@ func (w *workspace) render(ctx context.Context, e *evaluated, marks map[string]g
 
 // planMarks are what a plan would do. Of a plan that is refused they come beside the error.
 func planMarks(ctx context.Context, a *app, w *workspace, e *evaluated, place *stateFlags) (map[string]graph.Mark, error) {
-	at, err := a.states.target(ctx, w.Project, place, a.err)
+	at, err := a.states.target(ctx, w.Project, place, a.Err)
 	if err != nil {
 		return nil, err
 	}
@@ -115,9 +117,9 @@ func planMarks(ctx context.Context, a *app, w *workspace, e *evaluated, place *s
 }
 
 // deliverGraph prints a text, or puts it into the file that was asked for.
-func deliverGraph(con *console, w *workspace, e *evaluated, text []byte, to string, toFile bool) error {
+func deliverGraph(con *terminal.Console, w *workspace, e *evaluated, text []byte, to string, toFile bool) error {
 	if !toFile {
-		_, err := con.out.Write(text)
+		_, err := con.Out.Write(text)
 		return err
 	}
 	file, err := output(w.Project, "the graph", to, e.Config)
@@ -127,5 +129,5 @@ func deliverGraph(con *console, w *workspace, e *evaluated, text []byte, to stri
 	if err := file.save(text); err != nil {
 		return err
 	}
-	return con.out.verdict("wrote", fmt.Sprintf("%s — %d nodes", oneLine(to), len(e.Document.Nodes)))
+	return con.Out.Success("wrote", fmt.Sprintf("%s — %d nodes", safetext.Name(to), len(e.Document.Nodes)))
 }

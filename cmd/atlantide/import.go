@@ -10,10 +10,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
@@ -90,7 +92,7 @@ func (c *importCommand) importResources(cmd *cobra.Command, args []string) error
 }
 
 func (c *importCommand) importInto(ctx context.Context, w *workspace, e *evaluated) error {
-	told := c.told(c.format.json)
+	told := c.Messages(c.format.json)
 	at, err := c.states.target(ctx, w.Project, &c.place, told)
 	if err != nil {
 		return err
@@ -121,9 +123,9 @@ func (c *importCommand) importInto(ctx context.Context, w *workspace, e *evaluat
 	}
 	i := &imported{ImportReport: report, label: at.Label, document: e.Document, dryRun: c.dryRun, verbose: c.verbose}
 	if c.format.json {
-		return printImport(ctx, c.console, i, e.Warnings, failed)
+		return printImport(ctx, c.Console, i, e.Warnings, failed)
 	}
-	if _, err := fmt.Fprint(c.out, i.text(c.out)); err != nil {
+	if _, err := fmt.Fprint(c.Out, i.text(c.Out)); err != nil {
 		return err
 	}
 	if failed == nil && report.Refused > 0 {
@@ -159,22 +161,22 @@ func (c *importCommand) listImportable(ctx context.Context, w *workspace, at *ta
 		for _, n := range nodes {
 			document.Importable = append(document.Importable, importableBody{n.NodeID, n.Type, n.IdentityField})
 		}
-		return printJSON(c.out, document)
+		return printJSON(c.Out, document)
 	}
 	if len(nodes) == 0 {
-		_, err := fmt.Fprintln(c.out, c.out.in(faint, "the state records every resource that the config declares; there is nothing to import"))
+		_, err := fmt.Fprintln(c.Out, c.Out.Styled(terminal.Faint, "the state records every resource that the config declares; there is nothing to import"))
 		return err
 	}
 	var text strings.Builder
 	for _, n := range nodes {
-		text.WriteString("  " + oneLine(n.NodeID))
+		text.WriteString("  " + safetext.Name(n.NodeID))
 		if n.IdentityField != nil {
-			text.WriteString("  (by its " + oneLine(*n.IdentityField) + ")")
+			text.WriteString("  (by its " + safetext.Name(*n.IdentityField) + ")")
 		}
 		text.WriteByte('\n')
 	}
 	fmt.Fprintf(&text, "\n%d to import\n", len(nodes))
-	_, err = fmt.Fprint(c.out, text.String())
+	_, err = fmt.Fprint(c.Out, text.String())
 	return err
 }
 
@@ -204,7 +206,7 @@ var answers = map[string]struct {
 
 // text tells the answers in the order of the work, and ends with how many there are of
 // each outcome (cli.md 7).
-func (i *imported) text(s screen) string {
+func (i *imported) text(s terminal.Screen) string {
 	width, verb := len(answers[apply.NotFound].text), "Imported: "
 	if i.dryRun {
 		width, verb = len(answers[apply.WouldImport].text), "Would import: "
@@ -217,16 +219,16 @@ func (i *imported) text(s screen) string {
 		if answer.read && !answer.refused {
 			adopted++
 		}
-		text.WriteString("  " + s.paint(answer.part, fmt.Sprintf("%s %-*s  %s", answer.sign, width, answer.text, oneLine(n.NodeID))))
+		text.WriteString("  " + paint(s, answer.part, fmt.Sprintf("%s %-*s  %s", answer.sign, width, answer.text, safetext.Name(n.NodeID))))
 		if n.ExternalID != nil && n.IdentityField != nil {
-			text.WriteString("  " + oneLine(*n.IdentityField+"="+*n.ExternalID))
+			text.WriteString("  " + safetext.Name(*n.IdentityField+"="+*n.ExternalID))
 		}
 		text.WriteString(i.about(n) + "\n")
 		for _, field := range slices.Sorted(maps.Keys(n.Drift)) {
 			text.WriteString(differing(field, n.Drift[field].Config, n.Drift[field].Live))
 		}
 		if n.Detail != "" {
-			text.WriteString("      " + continued(n.Detail) + "\n")
+			text.WriteString("      " + terminal.Multiline(n.Detail) + "\n")
 		}
 		if i.verbose {
 			text.WriteString(named("recorded", n.Recorded) + named("not checked", n.Unobserved))
@@ -256,7 +258,7 @@ type importDocument struct {
 }
 
 // printImport prints the document; failed is what ended the import before its end.
-func printImport(ctx context.Context, con *console, i *imported, warnings []model.Diagnostic, failed error) error {
+func printImport(ctx context.Context, con *terminal.Console, i *imported, warnings []model.Diagnostic, failed error) error {
 	document := importDocument{
 		SchemaVersion: schemaVersion, OK: true, ImportReport: *i.ImportReport, State: i.label, Diagnostics: diagnosticBodies(warnings),
 	}
@@ -280,7 +282,7 @@ func printImport(ctx context.Context, con *console, i *imported, warnings []mode
 		document.OK, document.Error = false, &body.Error
 		document.Diagnostics = append(body.Diagnostics, document.Diagnostics...)
 	}
-	if err := printJSON(con.out, document); err != nil {
+	if err := printJSON(con.Out, document); err != nil {
 		return err
 	}
 	if failed != nil {

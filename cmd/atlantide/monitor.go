@@ -11,6 +11,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -22,7 +23,7 @@ import (
 // runMonitor sets an engine up for a run and follows it: it logs events, shows progress, and
 // reports how the run ended.
 type runMonitor struct {
-	*console
+	*terminal.Console
 
 	log *logger
 	// writes is set once the command may have changed something; an interrupt is then no longer
@@ -76,7 +77,7 @@ func (m *runMonitor) configure(e *engine.Engine, p *project.Project, settings pr
 
 // watch shows how far the runs of an engine are, beside what is logged of them.
 func (m *runMonitor) watch(e *engine.Engine, p *plan.Plan) {
-	b := newProgress(m.err, p)
+	b := newProgress(m.Err, p)
 	e.Events = func(event apply.Event) {
 		b.tell(event)
 		m.runEvent(event)

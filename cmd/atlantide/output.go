@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
@@ -74,9 +75,9 @@ func (c *outputCommand) output(ctx context.Context, flags *pflag.FlagSet, args [
 	if err != nil {
 		return err
 	}
-	told := c.err
+	told := c.Err
 	if format == formatText && c.name == "" {
-		told = c.out
+		told = c.Out
 	}
 	at, err := c.states.target(ctx, p, &c.place, told)
 	if err != nil {
@@ -108,7 +109,7 @@ func (c *outputCommand) output(ctx context.Context, flags *pflag.FlagSet, args [
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprint(c.out, c.out.raw(text))
+	_, err = fmt.Fprint(c.Out, c.Out.Raw(text))
 	return err
 }
 
@@ -204,7 +205,7 @@ func (c *outputCommand) printOutputs(recorded []recordedOutput, all map[string]s
 	if c.name != "" {
 		text, err := bare(recorded[0].value)
 		if err == nil {
-			_, err = fmt.Fprintln(c.out, c.out.raw(text))
+			_, err = fmt.Fprintln(c.Out, c.Out.Raw(text))
 		}
 		return err
 	}
@@ -213,7 +214,7 @@ func (c *outputCommand) printOutputs(recorded []recordedOutput, all map[string]s
 		if len(all) > 0 {
 			text += " of the stack '" + sourcetree.Shown(c.stack) + "', only of others"
 		}
-		_, err := fmt.Fprintln(c.out, c.out.in(faint, text))
+		_, err := fmt.Fprintln(c.Out, c.Out.Styled(terminal.Faint, text))
 		return err
 	}
 	var text strings.Builder
@@ -222,9 +223,9 @@ func (c *outputCommand) printOutputs(recorded []recordedOutput, all map[string]s
 		if !out.hidden {
 			value = safetext.Line(model.Repr(out.value))
 		}
-		text.WriteString(oneLine(out.key) + " = " + value + "\n")
+		text.WriteString(safetext.Name(out.key) + " = " + value + "\n")
 	}
-	_, err := fmt.Fprint(c.out, text.String())
+	_, err := fmt.Fprint(c.Out, text.String())
 	return err
 }
 
@@ -265,7 +266,7 @@ func (c *outputCommand) printOutputDocument(recorded []recordedOutput, label str
 	}
 	if c.name != "" {
 		key := recorded[0].key
-		return printJSON(c.out, outputDocument{SchemaVersion: schemaVersion, OK: true, Name: key, Value: values[key], State: label})
+		return printJSON(c.Out, outputDocument{SchemaVersion: schemaVersion, OK: true, Name: key, Value: values[key], State: label})
 	}
-	return printJSON(c.out, outputsDocument{SchemaVersion: schemaVersion, OK: true, Outputs: values, State: label})
+	return printJSON(c.Out, outputsDocument{SchemaVersion: schemaVersion, OK: true, Outputs: values, State: label})
 }

@@ -10,8 +10,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -67,7 +69,7 @@ func (c *planCommand) showPlan(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer w.Close()
-	at, err := c.states.target(cmd.Context(), w.Project, &c.place, c.told(c.format.json))
+	at, err := c.states.target(cmd.Context(), w.Project, &c.place, c.Messages(c.format.json))
 	if err != nil {
 		return err
 	}
@@ -78,16 +80,16 @@ func (c *planCommand) showPlan(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	at.banner(c.told(c.format.json))
+	at.banner(c.Messages(c.format.json))
 	p, err := w.plan(cmd.Context(), e, &c.options, at)
 	if p == nil {
 		return err
 	}
-	if err := printPlan(c.console, p, &c.view, c.format.json); err != nil {
+	if err := printPlan(c.Console, p, &c.view, c.format.json); err != nil {
 		return err
 	}
 	if err := p.Unsupported(); err != nil {
-		c.told(c.format.json).message("warning:", note, "an apply of this plan is refused: "+err.Error())
+		c.Messages(c.format.json).Warning("an apply of this plan is refused: " + err.Error())
 	}
 	return p.exit(c.detailed)
 }
@@ -260,11 +262,11 @@ func (v *planView) check(asJSON bool) error {
 }
 
 // detail is what was asked for, or what the screen has room for.
-func (v *planView) detail(s screen) plan.Detail {
+func (v *planView) detail(s terminal.Screen) plan.Detail {
 	switch {
 	case v.diff != "":
 		return plan.Detail(v.diff)
-	case s.width > 0:
+	case s.Width > 0:
 		return plan.DetailFull
 	}
 	return plan.DetailShort
@@ -307,7 +309,7 @@ func denied(p *plan.Plan) error {
 }
 
 // printPlan shows a plan; the error of one that is refused is the command's.
-func printPlan(con *console, p *planned, view *planView, asJSON bool) error {
+func printPlan(con *terminal.Console, p *planned, view *planView, asJSON bool) error {
 	if asJSON {
 		return printPlanDocument(con, p, view.values, planDocument{})
 	}
@@ -318,27 +320,27 @@ func printPlan(con *console, p *planned, view *planView, asJSON bool) error {
 }
 
 // printPlanText shows a plan to people.
-func printPlanText(con *console, p *planned, view *planView) error {
+func printPlanText(con *terminal.Console, p *planned, view *planView) error {
 	digest, err := p.digest()
 	if err != nil {
 		return err
 	}
 	for _, warning := range p.evaluated.Warnings {
-		printWarning(con.out, warning)
+		printWarning(con.Out, warning)
 	}
-	text := p.TextWith(plan.TextOptions{Detail: view.detail(con.out), ShowUnchanged: view.showUnchanged, Paint: con.out.paint})
+	text := p.TextWith(plan.TextOptions{Detail: view.detail(con.Out), ShowUnchanged: view.showUnchanged, Paint: painter(con.Out)})
 	if digest != "" {
 		text += "\ndigest: " + digest + "\n"
 	}
-	if _, err = fmt.Fprint(con.out, text); err != nil {
+	if _, err = fmt.Fprint(con.Out, text); err != nil {
 		return err
 	}
 	if ids := p.unconfirmed(); len(ids) > 0 {
 		run := "an earlier run ended before it"
 		if p.holder != "" {
-			run = "the run '" + oneLine(p.holder) + "' holds the lock and has not yet"
+			run = "the run '" + safetext.Name(p.holder) + "' holds the lock and has not yet"
 		}
-		con.out.message("note:", note, fmt.Sprintf("%s confirmed %d resource(s), which may exist: %s", run, len(ids), model.Listed(ids, ", ")))
+		con.Out.Note(fmt.Sprintf("%s confirmed %d resource(s), which may exist: %s", run, len(ids), model.Listed(ids, ", ")))
 	}
 	return nil
 }
@@ -348,7 +350,7 @@ func (p *planned) unconfirmed() (ids []string) {
 	for i := range p.Changes {
 		c := &p.Changes[i]
 		if row := p.Snapshot.Rows[c.NodeID]; row != nil && row.Status == state.StatusCreating && c.Pending() {
-			ids = append(ids, oneLine(c.NodeID))
+			ids = append(ids, safetext.Name(c.NodeID))
 		}
 	}
 	return ids
@@ -364,22 +366,26 @@ func (p *planned) digest() (string, error) {
 }
 
 // paint puts a part of a plan into its colour.
-func (s screen) paint(part plan.Part, text string) string {
+func paint(s terminal.Screen, part plan.Part, text string) string {
 	switch part {
 	case plan.PartCreate:
-		return s.in(added, text)
+		return s.Styled(terminal.Added, text)
 	case plan.PartUpdate:
-		return s.in(changed, text)
+		return s.Styled(terminal.Changed, text)
 	case plan.PartReplace, plan.PartDelete:
-		return s.in(removed, text)
+		return s.Styled(terminal.Removed, text)
 	case plan.PartDenied:
-		return s.in(bad, text)
+		return s.Styled(terminal.Bad, text)
 	case plan.PartWarning:
-		return s.in(note, text)
+		return s.Styled(terminal.Notice, text)
 	case plan.PartStack:
-		return s.in(strong, text)
+		return s.Styled(terminal.Strong, text)
 	case plan.PartNoop:
-		return s.in(faint, text)
+		return s.Styled(terminal.Faint, text)
 	}
 	return text
+}
+
+func painter(s terminal.Screen) func(plan.Part, string) string {
+	return func(part plan.Part, text string) string { return paint(s, part, text) }
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -284,7 +285,7 @@ func planAgainst(t *testing.T, was, is string, view planView, asJSON, detailed b
 	}
 	view.values = asJSON
 	shown := &planned{evaluated: e, Plan: p, label: "atlantide.db", refused: refused}
-	if err = printPlan(a.console, shown, &view, asJSON); err == nil {
+	if err = printPlan(a.Console, shown, &view, asJSON); err == nil {
 		err = shown.exit(detailed)
 	}
 	var exit silentError
@@ -301,19 +302,19 @@ func planAgainst(t *testing.T, was, is string, view planView, asJSON, detailed b
 
 // What a plan shows is coloured on a terminal, and its changes are told place by place.
 func TestPlanOnATerminal(t *testing.T) {
-	s := screen{Writer: io.Discard, colour: true, width: 80}
-	if got := s.paint(plan.PartDelete, "- delete x"); got != "\x1b[31m- delete x\x1b[0m" {
+	s := terminal.Screen{Writer: io.Discard, Colour: true, Width: 80}
+	if got := paint(s, plan.PartDelete, "- delete x"); got != "\x1b[31m- delete x\x1b[0m" {
 		t.Errorf("%q", got)
 	}
 	for _, c := range []struct {
 		view planView
-		on   screen
+		on   terminal.Screen
 		want plan.Detail
 	}{
 		{planView{}, s, plan.DetailFull},
-		{planView{}, screen{}, plan.DetailShort},
+		{planView{}, terminal.Screen{}, plan.DetailShort},
 		{planView{diff: "none"}, s, plan.DetailNone},
-		{planView{diff: "full"}, screen{}, plan.DetailFull},
+		{planView{diff: "full"}, terminal.Screen{}, plan.DetailFull},
 	} {
 		if got := c.view.detail(c.on); got != c.want {
 			t.Errorf("%+v: %s, want %s", c.view, got, c.want)

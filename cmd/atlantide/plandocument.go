@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
@@ -31,13 +32,13 @@ type planDocument struct {
 
 // printPlanDocument prints a plan; of further, what a plan alone does not say is taken. A
 // plan that is refused ends the command.
-func printPlanDocument(con *console, p *planned, values bool, further planDocument) error {
+func printPlanDocument(con *terminal.Console, p *planned, values bool, further planDocument) error {
 	digest, err := p.digest()
 	if err != nil {
 		return err
 	}
 	for _, warning := range p.evaluated.Warnings {
-		printWarning(con.err, warning)
+		printWarning(con.Err, warning)
 	}
 	payload := p.Payload()
 	if values {
@@ -55,7 +56,7 @@ func printPlanDocument(con *console, p *planned, values bool, further planDocume
 		document.OK, document.Error = false, &failed.Error
 		document.Diagnostics = append(failed.Diagnostics, document.Diagnostics...)
 	}
-	if err := printJSON(con.out, document); err != nil {
+	if err := printJSON(con.Out, document); err != nil {
 		return err
 	}
 	if p.refused != nil {

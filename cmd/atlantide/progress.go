@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
@@ -13,7 +14,7 @@ import (
 // progress is a line on a terminal that says how far a run is; elsewhere it is nothing. It is
 // told from several goroutines.
 type progress struct {
-	screen
+	terminal.Screen
 	planned int
 
 	mu     sync.Mutex
@@ -22,8 +23,8 @@ type progress struct {
 }
 
 // newProgress shows on a screen how far a run of the plan is.
-func newProgress(s screen, p *plan.Plan) *progress {
-	b := &progress{screen: s}
+func newProgress(s terminal.Screen, p *plan.Plan) *progress {
+	b := &progress{Screen: s}
 	for i := range p.Changes {
 		if p.Changes[i].Pending() {
 			b.planned++
@@ -34,7 +35,7 @@ func newProgress(s screen, p *plan.Plan) *progress {
 
 // tell takes an event of the run.
 func (b *progress) tell(e apply.Event) {
-	if b.width == 0 {
+	if b.Width == 0 {
 		return
 	}
 	b.mu.Lock()
@@ -64,9 +65,9 @@ func (b *progress) tell(e apply.Event) {
 		line = fmt.Sprintf("%d rolled back", b.done)
 	}
 	if e.Phase == apply.EventProgress {
-		line += ", " + oneLine(fmt.Sprint(model.ShortID(e.NodeID), ": ", e.Detail["message"]))
+		line += ", " + safetext.Name(fmt.Sprint(model.ShortID(e.NodeID), ": ", e.Detail["message"]))
 	} else if n := len(b.atWork); n > 0 {
-		line += fmt.Sprintf(", %d at work: %s", n, oneLine(model.ShortID(b.atWork[n-1])))
+		line += fmt.Sprintf(", %d at work: %s", n, safetext.Name(model.ShortID(b.atWork[n-1])))
 	}
-	fmt.Fprint(b, "\r\x1b[K"+safetext.Clip(line, b.width-1))
+	fmt.Fprint(b, "\r\x1b[K"+safetext.Clip(line, b.Width-1))
 }

@@ -10,9 +10,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -74,7 +76,7 @@ func (c *refreshCommand) refresh(ctx context.Context) error {
 }
 
 func (c *refreshCommand) refreshIn(ctx context.Context, w *workspace) error {
-	at, err := c.states.target(ctx, w.Project, &c.place, c.told(c.format.json))
+	at, err := c.states.target(ctx, w.Project, &c.place, c.Messages(c.format.json))
 	if err != nil {
 		return err
 	}
@@ -82,13 +84,13 @@ func (c *refreshCommand) refreshIn(ctx context.Context, w *workspace) error {
 	if err := c.runs.configure(w.engine, w.Project, at.settings, c.run.most); err != nil {
 		return err
 	}
-	at.banner(c.told(c.format.json))
+	at.banner(c.Messages(c.format.json))
 	snapshot, err := at.Load(ctx)
 	if err != nil {
 		return err
 	}
 	if len(snapshot.Rows) == 0 && !c.format.json {
-		_, err := fmt.Fprintln(c.out, c.out.in(faint, "the state records no resource; there is nothing to refresh"))
+		_, err := fmt.Fprintln(c.Out, c.Out.Styled(terminal.Faint, "the state records no resource; there is nothing to refresh"))
 		return err
 	}
 	c.runs.writes = c.write
@@ -98,8 +100,8 @@ func (c *refreshCommand) refreshIn(ctx context.Context, w *workspace) error {
 	}
 	r := &refreshed{Drift: drift, label: at.Label, wrote: c.write, verbose: c.verbose}
 	if c.format.json {
-		err = printDrift(ctx, c.console, r, failed)
-	} else if _, err = fmt.Fprint(c.out, r.text(c.out, failed)); err == nil {
+		err = printDrift(ctx, c.Console, r, failed)
+	} else if _, err = fmt.Fprint(c.Out, r.text(c.Out, failed)); err == nil {
 		err = failed
 	}
 	if err == nil && c.detailed && drift.Drift {
@@ -150,16 +152,16 @@ var verdicts = map[string]struct {
 }
 
 // text tells every resource by stack, and ends with how many differ (cli.md 7).
-func (r *refreshed) text(s screen, failed error) string {
+func (r *refreshed) text(s terminal.Screen, failed error) string {
 	var text strings.Builder
 	above := ""
 	for i, n := range r.Nodes {
 		if stack := model.StackOf(n.NodeID); i == 0 || stack != above {
 			above = stack
-			text.WriteString(s.paint(plan.PartStack, plan.StackRule(stack)) + "\n")
+			text.WriteString(paint(s, plan.PartStack, plan.StackRule(stack)) + "\n")
 		}
 		v := verdicts[n.Kind]
-		text.WriteString("  " + s.paint(v.part, v.sign+" "+v.text+"  "+oneLine(model.ShortID(n.NodeID))) +
+		text.WriteString("  " + paint(s, v.part, v.sign+" "+v.text+"  "+safetext.Name(model.ShortID(n.NodeID))) +
 			covered(len(n.Observed), len(n.Unobserved)) + "\n")
 		for _, field := range slices.Sorted(maps.Keys(n.Changed)) {
 			text.WriteString(differing(field, n.Changed[field].State, n.Changed[field].Live))
@@ -209,9 +211,9 @@ func covered(observed, unobserved int) string {
 // differing is a field with the value that is expected and the one that was found.
 func differing(field string, want, live any) string {
 	if want == sensitive && live == sensitive { // no field differs from itself
-		return fmt.Sprintf("      %s: %s → %s\n", oneLine(field), sensitive, sensitive)
+		return fmt.Sprintf("      %s: %s → %s\n", safetext.Name(field), sensitive, sensitive)
 	}
-	return fmt.Sprintf("      %s: %s → %s\n", oneLine(field), plan.Shown(want), plan.Shown(live))
+	return fmt.Sprintf("      %s: %s → %s\n", safetext.Name(field), plan.Shown(want), plan.Shown(live))
 }
 
 // sensitive stands for what is not shown.
@@ -222,7 +224,7 @@ func named(what string, names []string) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "      " + what + ": " + oneLine(strings.Join(names, ", ")) + "\n"
+	return "      " + what + ": " + safetext.Name(strings.Join(names, ", ")) + "\n"
 }
 
 // driftDocument is what refresh prints as JSON (cli.md 8), also beside an error.
@@ -236,7 +238,7 @@ type driftDocument struct {
 	Diagnostics   []diagnosticBody  `json:"diagnostics,omitempty"`
 }
 
-func printDrift(ctx context.Context, con *console, r *refreshed, failed error) error {
+func printDrift(ctx context.Context, con *terminal.Console, r *refreshed, failed error) error {
 	document := driftDocument{SchemaVersion: schemaVersion, OK: failed == nil, Drift: r.Drift.Drift, State: r.label, Nodes: []apply.NodeDrift{}}
 	for _, n := range r.Nodes {
 		changed := make(map[string]apply.FieldDrift, len(n.Changed))
@@ -251,11 +253,11 @@ func printDrift(ctx context.Context, con *console, r *refreshed, failed error) e
 		document.Nodes = append(document.Nodes, n)
 	}
 	if failed == nil {
-		return printJSON(con.out, document)
+		return printJSON(con.Out, document)
 	}
 	body := failure(failed)
 	document.Error, document.Diagnostics = &body.Error, body.Diagnostics
-	if err := printJSON(con.out, document); err != nil {
+	if err := printJSON(con.Out, document); err != nil {
 		return err
 	}
 	return failing(ctx)

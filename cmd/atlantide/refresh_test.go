@@ -56,7 +56,7 @@ func recordedState(t *testing.T) *state.Snapshot {
 	if err != nil {
 		t.Fatal(err)
 	}
-	at, err := a.states.target(t.Context(), p, &stateFlags{}, a.err)
+	at, err := a.states.target(t.Context(), p, &stateFlags{}, a.Err)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -210,7 +210,7 @@ func TestRefreshAndTheLock(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	at, err := a.states.target(t.Context(), p, &stateFlags{}, a.err)
+	at, err := a.states.target(t.Context(), p, &stateFlags{}, a.Err)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
@@ -96,7 +97,7 @@ func formatIn(args []string) string {
 // fail tells an error in the form that was asked for and is the exit code.
 func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err error) int {
 	if errors.Is(err, errVersion) {
-		_, err := a.out.Write([]byte("atlantide " + version.String() + "\n"))
+		_, err := a.Out.Write([]byte("atlantide " + version.String() + "\n"))
 		if err == nil {
 			return exitOK
 		}
@@ -109,32 +110,32 @@ func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err e
 		code = exitInterrupted
 		err = a.runs.interrupted(err)
 	}
-	if told := tellError(a.console, requestedFormat(cmd, args, err), err); told != nil {
-		printError(a.err, told)
+	if told := tellError(a.Console, requestedFormat(cmd, args, err), err); told != nil {
+		printError(a.Err, told)
 	}
 	if usage, ok := errors.AsType[*usageError](err); ok {
-		_, _ = a.err.Write([]byte(shortUsage(usage.cmd))) // nobody is left to tell
+		_, _ = a.Err.Write([]byte(shortUsage(usage.cmd))) // nobody is left to tell
 	}
 	if a.globals.debug {
-		printTrace(a.err, err)
+		printTrace(a.Err, err)
 	}
 	return code
 }
 
 // tellError writes an error. Its own error is that it could not be written.
-func tellError(con *console, format string, err error) error {
+func tellError(con *terminal.Console, format string, err error) error {
 	switch format {
 	case formatJSON:
-		return printJSON(con.out, failure(err))
+		return printJSON(con.Out, failure(err))
 	case formatGitHub:
-		return printGitHub(con.out, here(), model.Diagnostics(typed(err)))
+		return printGitHub(con.Out, here(), model.Diagnostics(typed(err)))
 	case formatSARIF:
-		return printSARIF(con.out, here(), model.Diagnostics(typed(err)), false)
+		return printSARIF(con.Out, here(), model.Diagnostics(typed(err)), false)
 	}
 	if typed(err).Kind == model.InterruptedRunError {
-		con.err.message("interrupted:", bad, strings.TrimPrefix(typed(err).Message, "interrupted: "))
+		con.Err.Message("interrupted:", terminal.Bad, strings.TrimPrefix(typed(err).Message, "interrupted: "))
 		return nil
 	}
-	printError(con.err, err)
+	printError(con.Err, err)
 	return nil
 }

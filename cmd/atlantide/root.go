@@ -46,7 +46,7 @@ func newRoot(a *app) *cobra.Command {
 		case len(args) > 0:
 			return &usageError{cmd, unknownCommand(cmd, args[0])}
 		case a.globals.showCompletion:
-			return showCompletion(a.console, cmd)
+			return showCompletion(a.Console, cmd)
 		}
 		return &usageError{cmd, errors.New("name a command")}
 	}
@@ -62,7 +62,7 @@ func newRoot(a *app) *cobra.Command {
 	root.CompletionOptions.DisableDefaultCmd = true
 	root.SetHelpCommand(newHelp())
 	root.AddCommand(newRefresh(a), newImport(a), newOutput(a))
-	root.AddCommand(newValidate(a), newPlan(a), newApply(a), newDestroy(a), newGraph(a), newBuild(a), newVerify(a), newDeploy(a), newState(a), newSecret(a), newCompletion(a.console))
+	root.AddCommand(newValidate(a), newPlan(a), newApply(a), newDestroy(a), newGraph(a), newBuild(a), newVerify(a), newDeploy(a), newState(a), newSecret(a), newCompletion(a.Console))
 	return root
 }
 

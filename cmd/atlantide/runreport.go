@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
@@ -33,18 +34,18 @@ func (m *runMonitor) printRun(ctx context.Context, r *ran, asJSON bool, failed e
 	if r.Report == nil {
 		return failed
 	}
-	text := "\n" + r.done(m.out) + r.summary(failed) + r.trouble(m.out)
+	text := "\n" + r.done(m.Out) + r.summary(failed) + r.trouble(m.Out)
 	if failed == nil {
 		text += r.downgrades() + r.outputs()
 	}
-	if _, err := fmt.Fprint(m.out, text); err != nil {
+	if _, err := fmt.Fprint(m.Out, text); err != nil {
 		return err
 	}
 	return failed
 }
 
 // done lists what was done and stays, by stack.
-func (r *ran) done(s screen) string {
+func (r *ran) done(s terminal.Screen) string {
 	lines := map[string]string{}
 	for _, list := range []struct {
 		ids    []string
@@ -56,7 +57,7 @@ func (r *ran) done(s screen) string {
 		{r.Deleted, "-", plan.PartDelete, ""}, {r.StateOnly, "~", plan.PartUpdate, "  (state only)"},
 	} {
 		for _, id := range r.kept(list.ids) {
-			lines[id] = "  " + s.paint(list.part, list.sign+" done "+oneLine(model.ShortID(id))) + list.suffix + "\n"
+			lines[id] = "  " + paint(s, list.part, list.sign+" done "+safetext.Name(model.ShortID(id))) + list.suffix + "\n"
 		}
 	}
 	var text strings.Builder
@@ -64,7 +65,7 @@ func (r *ran) done(s screen) string {
 	for i, id := range slices.Sorted(maps.Keys(lines)) {
 		if stack := model.StackOf(id); i == 0 || stack != above {
 			above = stack
-			text.WriteString(s.paint(plan.PartStack, plan.StackRule(stack)) + "\n")
+			text.WriteString(paint(s, plan.PartStack, plan.StackRule(stack)) + "\n")
 		}
 		text.WriteString(lines[id])
 	}
@@ -134,7 +135,7 @@ func (r *ran) summary(failed error) string {
 func (r *ran) downgrades() string {
 	var text strings.Builder
 	for _, id := range slices.Sorted(maps.Keys(r.Downgraded)) {
-		fmt.Fprintf(&text, "%s: %s instead of replace\n", oneLine(id), safetext.Line(r.Downgraded[id]))
+		fmt.Fprintf(&text, "%s: %s instead of replace\n", safetext.Name(id), safetext.Line(r.Downgraded[id]))
 	}
 	return text.String()
 }
@@ -150,20 +151,20 @@ func (r *ran) outputs() string {
 		if !slices.Contains(r.SensitiveOutputs, key) {
 			value = safetext.Line(model.Repr(r.Outputs[key]))
 		}
-		fmt.Fprintf(&text, "  %s = %s\n", oneLine(key), value)
+		fmt.Fprintf(&text, "  %s = %s\n", safetext.Name(key), value)
 	}
 	return text.String()
 }
 
 // trouble is what a person has to know of a run that went wrong, worst last (cli.md 7).
-func (r *ran) trouble(s screen) string {
+func (r *ran) trouble(s terminal.Screen) string {
 	var text strings.Builder
 	tell := func(word, what string) {
-		text.WriteString(s.in(bad, word) + " " + continued(what) + "\n")
+		text.WriteString(s.Styled(terminal.Bad, word) + " " + terminal.Multiline(what) + "\n")
 	}
 	each := func(word string, reasons map[string]string, means string) {
 		for _, id := range slices.Sorted(maps.Keys(reasons)) {
-			tell(word, oneLine(id)+": "+reasons[id]+means)
+			tell(word, safetext.Name(id)+": "+reasons[id]+means)
 		}
 	}
 	if undone := r.undone(); len(undone) > 0 {
@@ -177,7 +178,7 @@ func (r *ran) trouble(s screen) string {
 		if _, unmarked := r.PoisonFailed[id]; slices.Contains(r.RolledBack, id) && !unmarked {
 			means = "; its row is marked stale, and the next plan looks at it again"
 		}
-		tell("rollback incomplete:", oneLine(id)+": "+r.RollbackFailed[id]+means)
+		tell("rollback incomplete:", safetext.Name(id)+": "+r.RollbackFailed[id]+means)
 	}
 	each("not marked stale:", r.PoisonFailed, "; the next plan takes it for unchanged, which may be wrong: run `atlantide refresh --write` first")
 	each("put off:", r.PutOff, "")
@@ -186,7 +187,7 @@ func (r *ran) trouble(s screen) string {
 		tell("written late:", id+": its call was under way when the lock was lost, and may have come over what another run made; refresh and plan again")
 	}
 	for _, id := range r.Abandoned {
-		tell("still in flight:", oneLine(id)+": its call did not return; its row says so, and the lock ends by itself")
+		tell("still in flight:", safetext.Name(id)+": its call did not return; its row says so, and the lock ends by itself")
 	}
 	return text.String()
 }
@@ -225,14 +226,14 @@ func (m *runMonitor) printRunDocument(ctx context.Context, r *ran, failed error)
 		if r.shown != nil {
 			document.Warnings, document.Diagnostics = r.shown.Plan.Warnings, diagnosticBodies(r.shown.evaluated.Warnings)
 		}
-		return printJSON(m.out, document)
+		return printJSON(m.Out, document)
 	}
 	code := exitError
 	if ctx.Err() != nil {
 		code = exitInterrupted
 		failed = m.interrupted(failed)
 	}
-	if err := printJSON(m.out, failedRunDocument{failureDocument: failure(failed), Report: body, State: r.label}); err != nil {
+	if err := printJSON(m.Out, failedRunDocument{failureDocument: failure(failed), Report: body, State: r.label}); err != nil {
 		return err
 	}
 	return silentError(code)

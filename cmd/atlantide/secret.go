@@ -2,17 +2,17 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -112,14 +112,14 @@ func newSecretSet(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			value, err := secretValue(cmd.Context(), a.console, args)
+			value, err := secretValue(cmd.Context(), a.Console, args)
 			if err != nil {
 				return err
 			}
 			if err := store.Set(cmd.Context(), args[0], value); err != nil {
 				return err
 			}
-			return a.out.verdict("set", oneLine(args[0])+" in "+oneLine(store.Path))
+			return a.Out.Success("set", safetext.Name(args[0])+" in "+safetext.Name(store.Path))
 		},
 	}
 	flags.register(cmd)
@@ -128,13 +128,13 @@ func newSecretSet(a *app) *cobra.Command {
 
 // secretValue is the one on the command line, or what is asked for or read. An empty value
 // that nobody wrote out is an accident.
-func secretValue(ctx context.Context, con *console, args []string) (secrets.Text, error) {
+func secretValue(ctx context.Context, con *terminal.Console, args []string) (secrets.Text, error) {
 	if len(args) > 1 {
 		return secrets.NewText(args[1]), nil
 	}
 	read, from := func() (string, error) { return readSecret(con) }, "standard input"
-	if fd, ok := terminal(con.in); ok {
-		read, from = func() (string, error) { return askSecret(ctx, con, fd, args[0]) }, "the terminal"
+	if con.Interactive() {
+		read, from = func() (string, error) { return con.AskSecret(ctx, args[0]) }, "the terminal"
 	}
 	value, err := read()
 	switch {
@@ -147,8 +147,8 @@ func secretValue(ctx context.Context, con *console, args []string) (secrets.Text
 }
 
 // readSecret reads standard input whole.
-func readSecret(con *console) (string, error) {
-	data, err := io.ReadAll(io.LimitReader(con.in, maxSecretBytes+1))
+func readSecret(con *terminal.Console) (string, error) {
+	data, err := io.ReadAll(io.LimitReader(con.In, maxSecretBytes+1))
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("cannot read the value from standard input: %w", err)
@@ -157,45 +157,6 @@ func readSecret(con *console) (string, error) {
 	}
 	text := strings.TrimSuffix(string(data), "\n")
 	return strings.TrimSuffix(text, "\r"), nil
-}
-
-// askSecret asks on the terminal without showing what is typed. An interrupt gives the
-// terminal back as it was.
-func askSecret(ctx context.Context, con *console, fd int, name string) (string, error) {
-	before, err := term.GetState(fd)
-	if err != nil {
-		return "", fmt.Errorf("cannot ask on the terminal: %w", err)
-	}
-	fmt.Fprintf(con.err, "value of %s: ", oneLine(name))
-	defer fmt.Fprintln(con.err)
-	type answer struct {
-		text []byte
-		err  error
-	}
-	typed := make(chan answer, 1)
-	go func() {
-		text, err := term.ReadPassword(fd)
-		typed <- answer{text, err}
-	}()
-	select {
-	case <-ctx.Done():
-		return "", errors.Join(context.Cause(ctx), term.Restore(fd, before))
-	case a := <-typed:
-		if a.err != nil && !errors.Is(a.err, io.EOF) {
-			return "", fmt.Errorf("cannot read the value from the terminal: %w", a.err)
-		}
-		return string(a.text), nil
-	}
-}
-
-// terminal is the file descriptor of a stream that somebody types on.
-func terminal(stream io.Reader) (int, bool) {
-	file, ok := stream.(*os.File)
-	if !ok {
-		return 0, false
-	}
-	fd := int(file.Fd())
-	return fd, term.IsTerminal(fd)
 }
 
 func newSecretGet(a *app) *cobra.Command {
@@ -219,7 +180,7 @@ func newSecretGet(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintln(a.out, a.out.raw(value.Reveal()))
+			_, err = fmt.Fprintln(a.Out, a.Out.Raw(value.Reveal()))
 			return err
 		},
 	}
@@ -246,7 +207,7 @@ func newSecretList(a *app) *cobra.Command {
 				return err
 			}
 			for _, name := range names {
-				if _, err := fmt.Fprintln(a.out, oneLine(name)); err != nil {
+				if _, err := fmt.Fprintln(a.Out, safetext.Name(name)); err != nil {
 					return err
 				}
 			}
@@ -278,7 +239,7 @@ func newSecretRm(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.out.verdict("removed", oneLine(args[0])+" from "+oneLine(store.Path))
+			return a.Out.Success("removed", safetext.Name(args[0])+" from "+safetext.Name(store.Path))
 		},
 	}
 	flags.register(cmd)

@@ -40,13 +40,13 @@ func (o *stateOpener) openState(ctx context.Context, flags *stateFlags, asJSON b
 	if err != nil {
 		return nil, err
 	}
-	at, err := o.uncheckedTarget(ctx, p, flags, o.told(asJSON))
+	at, err := o.uncheckedTarget(ctx, p, flags, o.Messages(asJSON))
 	if err != nil {
 		return nil, err
 	}
 	err = at.choosePartition(ctx, flags.stack)
 	if !asJSON {
-		at.banner(o.out)
+		at.banner(o.Out)
 	}
 	if err != nil {
 		at.close()

@@ -68,7 +68,7 @@ func (d *desk) opened(path string) *target {
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	at, err := a.states.target(d.t.Context(), p, &stateFlags{path: path}, a.err)
+	at, err := a.states.target(d.t.Context(), p, &stateFlags{path: path}, a.Err)
 	if err != nil {
 		d.t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
@@ -38,11 +39,11 @@ func checkState(ctx context.Context, a *app, probe bool) error {
 		return err
 	}
 	// Not openState, which reads the store: one that cannot be read is a finding here.
-	at, err := a.states.uncheckedTarget(ctx, p, &stateFlags{}, a.out)
+	at, err := a.states.uncheckedTarget(ctx, p, &stateFlags{}, a.Out)
 	if err != nil {
 		return err
 	}
-	at.banner(a.out)
+	at.banner(a.Out)
 	d := &stateDesk{project: p, at: at}
 	defer d.at.close()
 	var further []state.Check
@@ -55,9 +56,9 @@ func checkState(ctx context.Context, a *app, probe bool) error {
 	for i, c := range checks {
 		rows[i] = []string{shownCheck(c.Status), c.Name, strings.Join(strings.Fields(c.Detail), " ")}
 	}
-	err = a.table([]string{"", "CHECK", "DETAIL"}, rows, func(i int, line string) string {
+	err = a.Out.Table([]string{"", "CHECK", "DETAIL"}, rows, func(i int, line string) string {
 		word := rows[i][0]
-		return a.out.in(checkStyle(checks[i].Status), word) + line[len(word):]
+		return a.Out.Styled(checkStyle(checks[i].Status), word) + line[len(word):]
 	})
 	if err == nil && !ok {
 		err = silentError(exitError)
@@ -151,14 +152,14 @@ func shownCheck(status string) string {
 	return status
 }
 
-func checkStyle(status string) style {
+func checkStyle(status string) terminal.Style {
 	switch status {
 	case state.CheckOK:
-		return good
+		return terminal.Good
 	case state.CheckWarn:
-		return note
+		return terminal.Notice
 	case state.CheckFail:
-		return bad
+		return terminal.Bad
 	}
-	return faint
+	return terminal.Faint
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"io"
 	"os"
 	"strings"
 	"testing"
@@ -124,19 +123,5 @@ func TestUnlockCommands(t *testing.T) {
 		if got := unlockCommand(c.profile, c.path, c.owner); got != c.want {
 			t.Errorf("%s: %s, want %s", c.reason, got, c.want)
 		}
-	}
-}
-
-// On a terminal tables have a head, and words that stand out do so.
-func TestStateTablesOnATerminal(t *testing.T) {
-	var out strings.Builder
-	a := newApp(strings.NewReader(""), io.Discard, io.Discard)
-	a.out = screen{Writer: &out, colour: true, width: 80}
-	rows := [][]string{{"a", "one"}, {"longer", "two"}}
-	if err := a.table([]string{"NODE", "TYPE"}, rows, func(i int, line string) string { return rows[i][0] + "|" + line }); err != nil {
-		t.Fatal(err)
-	}
-	if want := "\x1b[2mNODE    TYPE\x1b[0m\na|a       one\nlonger|longer  two\n"; out.String() != want {
-		t.Errorf("%q, want %q", out.String(), want)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
@@ -77,21 +78,21 @@ func listState(ctx context.Context, a *app, place *stateFlags, asJSON bool) erro
 		for _, n := range list {
 			document.Nodes = append(document.Nodes, stateNode{n.ID, n.Type, n.Provider, n.Status, n.Drifted, append([]string{}, n.Dependencies...)})
 		}
-		return printJSON(a.out, document)
+		return printJSON(a.Out, document)
 	}
 	if len(list) == 0 {
-		_, err := fmt.Fprintln(a.out, a.out.in(faint, "the state is empty"))
+		_, err := fmt.Fprintln(a.Out, a.Out.Styled(terminal.Faint, "the state is empty"))
 		return err
 	}
 	rows := make([][]string, len(list))
 	for i, n := range list {
 		rows[i] = []string{n.ID, n.Type, shownStatus(n.Status, n.Drifted)}
 	}
-	return a.table([]string{"NODE", "TYPE", "STATUS"}, rows, func(i int, line string) string {
+	return a.Out.Table([]string{"NODE", "TYPE", "STATUS"}, rows, func(i int, line string) string {
 		if !list[i].Drifted {
 			return line
 		}
-		return strings.TrimSuffix(line, driftedStatus) + a.out.in(note, driftedStatus)
+		return strings.TrimSuffix(line, driftedStatus) + a.Out.Styled(terminal.Notice, driftedStatus)
 	})
 }
 
@@ -172,9 +173,9 @@ func (c *stateShowCommand) showState(ctx context.Context, id string) error {
 		DependsOn: append([]string{}, row.Dependencies...), Properties: veiled(row.Properties, schema, c.reveal, func(string) bool { return false }), Outputs: outputs,
 	}
 	if c.format.json {
-		return printJSON(c.out, document)
+		return printJSON(c.Out, document)
 	}
-	_, err = fmt.Fprint(c.out, document.text(c.out))
+	_, err = fmt.Fprint(c.Out, document.text(c.Out))
 	return err
 }
 
@@ -218,16 +219,16 @@ func veiled(fields map[string]any, schema *model.ResourceType, reveal bool, deri
 }
 
 // text is the row as people read it, one field a line.
-func (d *stateShowDocument) text(s screen) string {
+func (d *stateShowDocument) text(s terminal.Screen) string {
 	var b strings.Builder
 	line := func(name, value string) { fmt.Fprintf(&b, "  %-12s%s\n", name, value) }
-	b.WriteString(s.in(strong, oneLine(d.NodeID)) + "\n")
-	line("type", oneLine(d.Type))
-	line("provider", oneLine(strings.TrimSpace(d.Provider+" "+d.ProviderVersion)))
+	b.WriteString(s.Styled(terminal.Strong, safetext.Name(d.NodeID)) + "\n")
+	line("type", safetext.Name(d.Type))
+	line("provider", safetext.Name(strings.TrimSpace(d.Provider+" "+d.ProviderVersion)))
 	if d.Drifted {
-		line("status", s.in(note, driftedStatus)+" ("+oneLine(d.Status)+", and the next plan cannot take it for unchanged)")
+		line("status", s.Styled(terminal.Notice, driftedStatus)+" ("+safetext.Name(d.Status)+", and the next plan cannot take it for unchanged)")
 	} else {
-		line("status", oneLine(d.Status))
+		line("status", safetext.Name(d.Status))
 	}
 	guard := "none"
 	if d.PreventDestroy {
@@ -239,7 +240,7 @@ func (d *stateShowDocument) text(s screen) string {
 		if i == 0 {
 			name = "depends on"
 		}
-		line(name, oneLine(id))
+		line(name, safetext.Name(id))
 	}
 	for _, part := range []struct {
 		name   string
@@ -251,7 +252,7 @@ func (d *stateShowDocument) text(s screen) string {
 		}
 		fmt.Fprintf(&b, "%s:\n", part.name)
 		for _, name := range slices.Sorted(maps.Keys(part.fields)) {
-			fmt.Fprintf(&b, "  %s = %s\n", oneLine(name), safetext.Line(model.ReprWith(part.fields[name], markerText)))
+			fmt.Fprintf(&b, "  %s = %s\n", safetext.Name(name), safetext.Line(model.ReprWith(part.fields[name], markerText)))
 		}
 	}
 	return b.String()

@@ -12,8 +12,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
@@ -71,8 +73,8 @@ func (c *stateMigrateCommand) migrateState(ctx context.Context) error {
 	}
 	defer m.from.close()
 	defer m.to.close()
-	m.from.banner(c.out)
-	fmt.Fprintln(c.out, c.out.in(faint, "   to: "+oneLine(m.to.Label)))
+	m.from.banner(c.Out)
+	fmt.Fprintln(c.Out, c.Out.Styled(terminal.Faint, "   to: "+safetext.Name(m.to.Label)))
 	if err := cmp.Or(m.from.choosePartition(ctx, ""), m.to.choosePartition(ctx, "")); err != nil {
 		return err
 	}
@@ -88,11 +90,11 @@ func (c *stateMigrateCommand) migrateState(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(c.out, countedAs(shown.Source)+" to copy")
+	fmt.Fprintln(c.Out, countedAs(shown.Source)+" to copy")
 	if shown.Destination.Nodes > 0 {
-		fmt.Fprintln(c.out, countedAs(shown.Destination)+" of the destination to be replaced; what they stand for is not destroyed")
+		fmt.Fprintln(c.Out, countedAs(shown.Destination)+" of the destination to be replaced; what they stand for is not destroyed")
 	}
-	if err := c.confirm(ctx, &c.consent, "Copy the state?"); err != nil {
+	if err := c.consent.ask(ctx, c.Console, "Copy the state?"); err != nil {
 		return err
 	}
 	e, err := c.runs.stateEngine(m.project, m.to.settings)
@@ -103,10 +105,10 @@ func (c *stateMigrateCommand) migrateState(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := c.out.verdict("migrated", countedAs(copied)); err != nil {
+	if err := c.Out.Success("migrated", countedAs(copied)); err != nil {
 		return err
 	}
-	printStale(c.console, m)
+	printStale(c.Console, m)
 	return nil
 }
 
@@ -140,11 +142,11 @@ func (c *stateMigrateCommand) openMigration(ctx context.Context) (*migration, er
 	if !m.toLocal && !isFile(settings.Path) {
 		return nil, model.Errorf(model.StateError, model.ClassUser, "there is no local database %s to migrate; name it with --from", sourcetree.Shown(m.localPath))
 	}
-	local, err := c.states.targetOf(ctx, p, m.localPath, settings, c.out)
+	local, err := c.states.targetOf(ctx, p, m.localPath, settings, c.Out)
 	if err != nil {
 		return nil, err
 	}
-	other, err := c.states.targetOf(ctx, p, "", remote, c.out)
+	other, err := c.states.targetOf(ctx, p, "", remote, c.Out)
 	if err != nil {
 		local.close()
 		return nil, err
@@ -157,16 +159,16 @@ func (c *stateMigrateCommand) openMigration(ctx context.Context) (*migration, er
 }
 
 // printStale says which side is stale, and what to do with it.
-func printStale(con *console, m *migration) {
-	text := oneLine(m.from.Label) + " is stale now: what runs on " + oneLine(m.to.Label) + " does not change it. "
+func printStale(con *terminal.Console, m *migration) {
+	text := safetext.Name(m.from.Label) + " is stale now: what runs on " + safetext.Name(m.to.Label) + " does not change it. "
 	if m.toLocal {
-		text += fmt.Sprintf("%s still names it: put state = %s there in place of [state], or commands go on using it.", oneLine(m.project.File), m.inFile(m.localPath))
+		text += fmt.Sprintf("%s still names it: put state = %s there in place of [state], or commands go on using it.", safetext.Name(m.project.File), m.inFile(m.localPath))
 	} else {
 		text += "Keep it until a plan shows no changes, then delete it."
 	}
-	fmt.Fprintln(con.out, con.out.wrapped(text))
+	fmt.Fprintln(con.Out, con.Out.Wrap(text))
 	for _, moved := range m.movedSecrets() {
-		con.out.message("note:", note, moved)
+		con.Out.Note(moved)
 	}
 }
 

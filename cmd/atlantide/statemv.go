@@ -7,8 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
@@ -59,42 +61,42 @@ func (c *stateMvCommand) moveState(ctx context.Context, from, to string) error {
 	if err != nil {
 		return err
 	}
-	if err := printMove(c.out, from, to, move); err != nil {
+	if err := printMove(c.Out, from, to, move); err != nil {
 		return err
 	}
-	if err := c.confirm(ctx, &c.consent, "Move the node?"); err != nil {
+	if err := c.consent.ask(ctx, c.Console, "Move the node?"); err != nil {
 		return err
 	}
 	e, err := d.engine(c.runs)
 	if err != nil {
 		return err
 	}
-	err = withBackup(c.out, c.backup, func(keep engine.KeepSnapshot) error {
+	err = withBackup(c.Out, c.backup, func(keep engine.KeepSnapshot) error {
 		request.Keep = keep
 		return e.MoveState(ctx, request)
 	})
 	if err != nil {
 		return err
 	}
-	return c.out.verdict("moved", "1 node; declare it as "+oneLine(to)+" before the next apply")
+	return c.Out.Success("moved", "1 node; declare it as "+safetext.Name(to)+" before the next apply")
 }
 
-func printMove(out screen, from, to string, move *plan.Move) error {
+func printMove(out terminal.Screen, from, to string, move *plan.Move) error {
 	var text strings.Builder
-	text.WriteString("  " + out.in(changed, "~ move "+oneLine(from)+" → "+oneLine(to)) + "\n")
+	text.WriteString("  " + out.Styled(terminal.Changed, "~ move "+safetext.Name(from)+" → "+safetext.Name(to)) + "\n")
 	if len(move.Dependents) > 0 {
-		fmt.Fprintf(&text, "%d dependent node(s) follow: %s\n", len(move.Dependents), oneLine(model.Listed(move.Dependents, ", ")))
+		fmt.Fprintf(&text, "%d dependent node(s) follow: %s\n", len(move.Dependents), safetext.Name(model.Listed(move.Dependents, ", ")))
 	}
 	if _, err := fmt.Fprint(out, text.String()); err != nil {
 		return err
 	}
 	if move.LeftEnvironment != "" {
-		out.message("warning:", note, "the node is no longer recorded as part of the environment "+oneLine(move.LeftEnvironment)+
+		out.Warning("the node is no longer recorded as part of the environment " + safetext.Name(move.LeftEnvironment) +
 			"; apply the config that declares it next, or the deploy of an artifact for another environment plans to delete it")
 	}
 	if len(move.Stale) > 0 {
-		out.message("warning:", note, "the state alone does not show these dependents to be up to date, so the next plan will change them; "+
-			"an alias in the config may avoid that: "+oneLine(model.Listed(move.Stale, ", ")))
+		out.Warning("the state alone does not show these dependents to be up to date, so the next plan will change them; " +
+			"an alias in the config may avoid that: " + safetext.Name(model.Listed(move.Stale, ", ")))
 	}
 	return nil
 }

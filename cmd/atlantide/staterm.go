@@ -7,7 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
 // stateRmCommand forgets nodes.
@@ -59,22 +61,22 @@ func (c *stateRmCommand) removeState(ctx context.Context, ids []string) error {
 	}
 	var text strings.Builder
 	for _, id := range distinct(ids) {
-		text.WriteString("  " + c.out.in(removed, "- forget "+oneLine(id)) + "\n")
+		text.WriteString("  " + c.Out.Styled(terminal.Removed, "- forget "+safetext.Name(id)) + "\n")
 	}
-	text.WriteString(c.out.wrapped("what they stand for is not destroyed: nothing tracks it any more, and a config that declares it makes it again") + "\n")
-	if _, err := fmt.Fprint(c.out, text.String()); err != nil {
+	text.WriteString(c.Out.Wrap("what they stand for is not destroyed: nothing tracks it any more, and a config that declares it makes it again") + "\n")
+	if _, err := fmt.Fprint(c.Out, text.String()); err != nil {
 		return err
 	}
-	if err := c.confirm(ctx, &c.consent, fmt.Sprintf("Forget %d node(s)?", len(rows))); err != nil {
+	if err := c.consent.ask(ctx, c.Console, fmt.Sprintf("Forget %d node(s)?", len(rows))); err != nil {
 		return err
 	}
-	err = withBackup(c.out, c.backup, func(keep engine.KeepSnapshot) error {
+	err = withBackup(c.Out, c.backup, func(keep engine.KeepSnapshot) error {
 		return e.RemoveState(ctx, d.at.Place, current, ids, c.force, keep)
 	})
 	if err != nil {
 		return err
 	}
-	return c.out.verdict("forgot", fmt.Sprintf("%d node(s); what they stand for lives on", len(rows)))
+	return c.Out.Success("forgot", fmt.Sprintf("%d node(s); what they stand for lives on", len(rows)))
 }
 
 // distinct is texts without those that were there before, in their order.

@@ -13,8 +13,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/engine/state/snapshot"
@@ -70,7 +72,7 @@ func (c *stateBackupCommand) backupState(ctx context.Context, args []string) err
 	if err := e.BackupState(ctx, d.at.Place, kept.keep); err != nil {
 		return err
 	}
-	return c.out.verdict("kept", fmt.Sprintf("%s of serial %d in %s", counted(kept.snapshot), kept.snapshot.Serial, oneLine(kept.path)))
+	return c.Out.Success("kept", fmt.Sprintf("%s of serial %d in %s", counted(kept.snapshot), kept.snapshot.Serial, safetext.Name(kept.path)))
 }
 
 // snapshotPath is the file that was named; "" = none was.
@@ -140,7 +142,7 @@ func (k *keeper) keep(_ context.Context, s *state.Snapshot) (err error) {
 
 // withBackup runs a change of the state, which keeps a snapshot first if one is wanted. Its file
 // is named even if the change fails.
-func withBackup(out screen, wanted bool, change func(engine.KeepSnapshot) error) error {
+func withBackup(out terminal.Screen, wanted bool, change func(engine.KeepSnapshot) error) error {
 	if !wanted {
 		return change(nil)
 	}
@@ -149,7 +151,7 @@ func withBackup(out screen, wanted bool, change func(engine.KeepSnapshot) error)
 	if kept.snapshot == nil {
 		return err
 	}
-	return cmp.Or(err, out.verdict("kept", "the state in "+oneLine(kept.path)))
+	return cmp.Or(err, out.Success("kept", "the state in "+safetext.Name(kept.path)))
 }
 
 // writeNamed writes the snapshot under a name of its own; place says where a name lies. Two
@@ -227,16 +229,16 @@ func (c *stateRestoreCommand) restoreState(ctx context.Context, args []string) e
 	if err != nil {
 		return err
 	}
-	if err := printRestore(c.console, restore, current, file); err != nil {
+	if err := printRestore(c.Console, restore, current, file); err != nil {
 		return err
 	}
-	if err := c.confirm(ctx, &c.consent, "Restore this snapshot?"); err != nil {
+	if err := c.consent.ask(ctx, c.Console, "Restore this snapshot?"); err != nil {
 		return err
 	}
 	if err := e.RestoreState(ctx, d.at.Place, restore); err != nil {
 		return err
 	}
-	return c.out.verdict("restored", counted(file.Snapshot)+" of "+oneLine(path)+"; no resource was touched")
+	return c.Out.Success("restored", counted(file.Snapshot)+" of "+safetext.Name(path)+"; no resource was touched")
 }
 
 // adopt makes a snapshot of release 0.3 ours as far as secrets go (ST-22).
@@ -247,18 +249,18 @@ func (d *stateDesk) adopt(ctx context.Context, file *snapshot.File) error {
 	return adopting(d.project, d.at.given)(ctx, file.Snapshot)
 }
 
-func printRestore(con *console, restore *engine.StateRestore, current *state.Snapshot, file *snapshot.File) error {
+func printRestore(con *terminal.Console, restore *engine.StateRestore, current *state.Snapshot, file *snapshot.File) error {
 	var text strings.Builder
 	for _, id := range restore.Restored {
-		text.WriteString("  " + con.out.in(added, "+ restored "+oneLine(id)) + "\n")
+		text.WriteString("  " + con.Out.Styled(terminal.Added, "+ restored "+safetext.Name(id)) + "\n")
 	}
 	for _, id := range restore.Forgotten {
-		text.WriteString("  " + con.out.in(removed, "- forgotten "+oneLine(id)) + "\n")
+		text.WriteString("  " + con.Out.Styled(terminal.Removed, "- forgotten "+safetext.Name(id)) + "\n")
 	}
 	fmt.Fprintf(&text, "the state has %s, serial %d\nthe snapshot has %s, serial %d\n", counted(current), current.Serial, counted(file.Snapshot), file.Serial)
 	if n := len(restore.Forgotten); n > 0 {
 		fmt.Fprintf(&text, "%d node(s) will be forgotten: what they stand for is not destroyed, and nothing tracks it any more\n", n)
 	}
-	_, err := fmt.Fprint(con.out, text.String())
+	_, err := fmt.Fprint(con.Out, text.String())
 	return err
 }

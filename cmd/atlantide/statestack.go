@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
@@ -67,7 +68,7 @@ func (t *target) refuseWithStacks(problem string, stacks []state.Partition, hint
 }
 
 func stackText(p *state.Partition) string {
-	return oneLine(fmt.Sprintf("%.63s/%.253s (%d node(s), %s partition %s)", p.Namespace, p.Name, p.Resources, cmp.Or(p.Ended, "live"), p.ID))
+	return safetext.Name(fmt.Sprintf("%.63s/%.253s (%d node(s), %s partition %s)", p.Namespace, p.Name, p.Resources, cmp.Or(p.Ended, "live"), p.ID))
 }
 
 // registerStack is for a command that can do without the lock.

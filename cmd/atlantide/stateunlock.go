@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -59,45 +60,45 @@ func (c *stateUnlockCommand) unlockState(ctx context.Context) error {
 		return err
 	}
 	if selected == nil {
-		return printHolds(c.console, d, &c.place, holds)
+		return printHolds(c.Console, d, &c.place, holds)
 	}
-	if err := holdTable(c.console, selected); err != nil {
+	if err := holdTable(c.Console, selected); err != nil {
 		return err
 	}
-	fmt.Fprintln(c.out, c.out.wrapped("a run that still lives stops at its next write, and leaves what it did"))
-	if err := c.confirm(ctx, &c.consent, fmt.Sprintf("Break %d lock(s)?", len(selected))); err != nil {
+	fmt.Fprintln(c.Out, c.Out.Wrap("a run that still lives stops at its next write, and leaves what it did"))
+	if err := c.consent.ask(ctx, c.Console, fmt.Sprintf("Break %d lock(s)?", len(selected))); err != nil {
 		return err
 	}
 	broken, err := engine.BreakHolds(ctx, d.at.store, d.at.Partition, selected)
 	if err != nil {
 		return err
 	}
-	return c.out.verdict("broke", fmt.Sprintf("%d lock(s)", broken))
+	return c.Out.Success("broke", fmt.Sprintf("%d lock(s)", broken))
 }
 
 // printHolds lists every lock, and how each owner's are broken.
-func printHolds(con *console, d *stateDesk, place *stateFlags, holds []state.Hold) error {
+func printHolds(con *terminal.Console, d *stateDesk, place *stateFlags, holds []state.Hold) error {
 	if len(holds) == 0 {
-		_, err := fmt.Fprintln(con.out, con.out.in(faint, "no lock is held"))
+		_, err := fmt.Fprintln(con.Out, con.Out.Styled(terminal.Faint, "no lock is held"))
 		return err
 	}
 	if err := holdTable(con, holds); err != nil {
 		return err
 	}
-	fmt.Fprintln(con.out, "when that run is dead, break its lock with")
+	fmt.Fprintln(con.Out, "when that run is dead, break its lock with")
 	var owners []string
 	for _, h := range holds {
 		owners = append(owners, h.Holder)
 	}
 	for _, owner := range distinct(owners) {
-		if _, err := fmt.Fprintln(con.out, "  "+unlockCommand(d.project.Profile, place.path, owner)); err != nil {
+		if _, err := fmt.Fprintln(con.Out, "  "+unlockCommand(d.project.Profile, place.path, owner)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func holdTable(con *console, holds []state.Hold) error {
+func holdTable(con *terminal.Console, holds []state.Hold) error {
 	rows := make([][]string, len(holds))
 	for i, h := range holds {
 		node := h.Node
@@ -106,7 +107,7 @@ func holdTable(con *console, holds []state.Hold) error {
 		}
 		rows[i] = []string{node, h.Holder, remaining(h)}
 	}
-	return con.table([]string{"NODE", "OWNER", "REMAINING"}, rows, func(_ int, line string) string { return line })
+	return con.Out.Table([]string{"NODE", "OWNER", "REMAINING"}, rows, nil)
 }
 
 // remaining is how long a hold lasts unless it is renewed.

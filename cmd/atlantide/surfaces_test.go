@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/graph"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -85,8 +86,8 @@ func checkCommands(t *testing.T, name, other string) {
 func rendered(name string) map[string]string {
 	var table, failed bytes.Buffer
 	a := newApp(strings.NewReader(""), &table, io.Discard)
-	_ = a.table([]string{"NODE"}, [][]string{{name, "x"}}, func(_ int, line string) string { return line })
-	printError(screen{Writer: &failed}, &model.Error{Message: "no", NodeID: name, Op: "create"})
+	_ = a.Out.Table([]string{"NODE"}, [][]string{{name, "x"}}, nil)
+	printError(terminal.Screen{Writer: &failed}, &model.Error{Message: "no", NodeID: name, Op: "create"})
 	g, err := graph.Build(map[string][]string{})
 	if err != nil {
 		panic(err)
@@ -96,8 +97,8 @@ func rendered(name string) map[string]string {
 	show := stateShowDocument{NodeID: name, Type: "t", Status: "created", Properties: map[string]any{"x": name}}
 	return map[string]string{
 		"a table": table.String(), "an error": failed.String(), "mermaid": graph.Mermaid(g, marks), "dot": graph.DOT(g, marks),
-		"a plan": p.Text(), "a rule": plan.StackRule(name), "a row": show.text(screen{}), "a command": oneLine(name),
-		"run": (&ran{Report: &apply.Report{Created: []string{"s:" + name}}}).done(screen{}),
+		"a plan": p.Text(), "a rule": plan.StackRule(name), "a row": show.text(terminal.Screen{}), "a command": safetext.Name(name),
+		"run": (&ran{Report: &apply.Report{Created: []string{"s:" + name}}}).done(terminal.Screen{}),
 	}
 }
 
@@ -116,11 +117,11 @@ func checkRenderers(t *testing.T, name, other string) {
 		Related: []model.Related{{Place: model.Place{File: name, Line: 1, Col: 1, Source: other}, Message: name}}, AlsoFailed: []*model.Error{{Message: other}},
 	}
 	var out bytes.Buffer
-	for _, s := range []screen{{Writer: &out}, {Writer: &out, width: 40}} {
+	for _, s := range []terminal.Screen{{Writer: &out}, {Writer: &out, Width: 40}} {
 		printError(s, e)
 		printWarning(s, model.Diagnostic{Message: name, Place: model.Place{Source: other, Line: 1, Col: 1}})
 		printTrace(s, errors.Join(e, errors.New(name)))
-		_ = s.verdict("wrote", name)
+		_ = s.Success("wrote", name)
 	}
 	_ = printGitHub(&out, repository{}, model.Diagnostics(e))
 	_ = printSARIF(&out, repository{}, model.Diagnostics(e), false)
@@ -129,10 +130,10 @@ func checkRenderers(t *testing.T, name, other string) {
 	report.Orphaned[name], report.PutOff[other], report.RollbackFailed[name] = other, name, other
 	report.RollbackSkipped, report.Outputs = &name, map[string]any{name: other}
 	r := &ran{Report: report}
-	out.WriteString(r.trouble(screen{}) + r.outputs() + r.summary(nil))
+	out.WriteString(r.trouble(terminal.Screen{}) + r.outputs() + r.summary(nil))
 	seen(t, "what a run and an error print", out.String())
 	var drawn bytes.Buffer
-	b := newProgress(screen{Writer: &drawn, width: 30}, &plan.Plan{})
+	b := newProgress(terminal.Screen{Writer: &drawn, Width: 30}, &plan.Plan{})
 	b.tell(apply.Event{Phase: "node_start", NodeID: "s:" + name})
 	seen(t, "progress", strings.TrimPrefix(drawn.String(), "\r\x1b[K"))
 	drawn.Reset()

@@ -15,9 +15,11 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/engine/state/postgres"
 	"github.com/atlantide-org/atlantide-operator/engine/state/sqlite"
@@ -75,7 +77,7 @@ func (n needed) Set(text string) error {
 
 // stateOpener opens the state store of a project and sets up its lock.
 type stateOpener struct {
-	*console
+	*terminal.Console
 
 	projects *projectOpener
 	log      *logger
@@ -83,7 +85,7 @@ type stateOpener struct {
 
 // target opens the state of the project, and refuses the database of an operator: against what
 // looks like an empty state, a run would make every resource a second time.
-func (o *stateOpener) target(ctx context.Context, p *project.Project, flags *stateFlags, warned screen) (*target, error) {
+func (o *stateOpener) target(ctx context.Context, p *project.Project, flags *stateFlags, warned terminal.Screen) (*target, error) {
 	t, err := o.uncheckedTarget(ctx, p, flags, warned)
 	if err != nil {
 		return nil, err
@@ -98,18 +100,18 @@ func (o *stateOpener) target(ctx context.Context, p *project.Project, flags *sta
 
 // uncheckedTarget opens the state of the project. Nothing is read or made yet. warned is where a
 // warning goes.
-func (o *stateOpener) uncheckedTarget(ctx context.Context, p *project.Project, flags *stateFlags, warned screen) (*target, error) {
+func (o *stateOpener) uncheckedTarget(ctx context.Context, p *project.Project, flags *stateFlags, warned terminal.Screen) (*target, error) {
 	settings, err := p.State(flags.path, os.Getenv)
 	if err != nil {
 		return nil, err
 	}
 	if settings.Overridden != "" {
-		warned.message("warning:", note, fmt.Sprintf("--state %s is used; the %s backend that %s configures is not", oneLine(flags.path), oneLine(settings.Overridden), project.FileName))
+		warned.Warning(fmt.Sprintf("--state %s is used; the %s backend that %s configures is not", safetext.Name(flags.path), safetext.Name(settings.Overridden), project.FileName))
 	}
 	t, err := o.targetOf(ctx, p, flags.path, settings, warned)
 	if err == nil && flags.wait > 0 {
 		t.Locker = &lease.Patient{Locker: t.Locker, For: flags.wait, Waiting: func(refused error) {
-			o.err.message("note:", note, fmt.Sprintf("waiting %s at most: %s", flags.wait, oneLine(refused.Error())))
+			o.Err.Note(fmt.Sprintf("waiting %s at most: %s", flags.wait, safetext.Name(refused.Error())))
 		}}
 	}
 	return t, err
@@ -117,7 +119,7 @@ func (o *stateOpener) uncheckedTarget(ctx context.Context, p *project.Project, f
 
 // targetOf opens the state that lies where settings say; given is the local database that
 // the command was told, "" = none.
-func (o *stateOpener) targetOf(ctx context.Context, p *project.Project, given string, settings project.State, warned screen) (*target, error) {
+func (o *stateOpener) targetOf(ctx context.Context, p *project.Project, given string, settings project.State, warned terminal.Screen) (*target, error) {
 	times, err := lease.TimesOf(settings.LockTTL, settings.LockRenew)
 	if err != nil {
 		return nil, err
@@ -172,7 +174,7 @@ func (t *target) holder(ctx context.Context) (string, error) {
 	return "", err
 }
 
-func (o *stateOpener) openStore(ctx context.Context, p *project.Project, t *target, warned screen) error {
+func (o *stateOpener) openStore(ctx context.Context, p *project.Project, t *target, warned terminal.Screen) error {
 	s, stores := t.settings, state.Registry{sqlite.Driver(), postgres.Driver()}
 	// The backend is the scheme, whatever the DSN begins with: a project file must not reach a
 	// local database past the checks of its path.
@@ -194,13 +196,13 @@ func (o *stateOpener) openStore(ctx context.Context, p *project.Project, t *targ
 }
 
 // keepOlder keeps what a state of an older release holds before it is converted (ST-23).
-func keepOlder(p *project.Project, told screen) func(context.Context, *state.Snapshot) error {
+func keepOlder(p *project.Project, told terminal.Screen) func(context.Context, *state.Snapshot) error {
 	return func(_ context.Context, s *state.Snapshot) error {
 		path, err := writeNamed(s, p.Beside, false)
 		if err != nil {
 			return err
 		}
-		told.message("note:", note, "the state is of an older release and is converted; what it held is kept in "+filepath.Base(path))
+		told.Note("the state is of an older release and is converted; what it held is kept in " + filepath.Base(path))
 		return nil
 	}
 }
@@ -218,6 +220,6 @@ func adopting(p *project.Project, given string) func(context.Context, *state.Sna
 }
 
 // banner names the target before anything else is told (cli.md 5).
-func (t *target) banner(s screen) {
-	fmt.Fprintln(s, s.in(faint, "state: "+oneLine(t.Label)))
+func (t *target) banner(s terminal.Screen) {
+	fmt.Fprintln(s, s.Styled(terminal.Faint, "state: "+safetext.Name(t.Label)))
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
@@ -64,7 +65,7 @@ func TestPrintError(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			var out bytes.Buffer
-			printError(screen{Writer: &out}, test.err)
+			printError(terminal.Screen{Writer: &out}, test.err)
 			if diff := cmp.Diff(test.want, out.String()); diff != "" {
 				t.Errorf("(-want +got): %s\n%s", test.reason, diff)
 			}
@@ -74,8 +75,8 @@ func TestPrintError(t *testing.T) {
 
 func TestScreen(t *testing.T) {
 	var out bytes.Buffer
-	terminal := screen{Writer: &out, colour: true, width: 30}
-	printError(terminal, &model.Error{
+	narrow := terminal.Screen{Writer: &out, Colour: true, Width: 30}
+	printError(narrow, &model.Error{
 		Message: "the value is not one that this field takes", Line: 1, Col: 41, Source: "abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyz",
 		AlsoFailed: []*model.Error{{Message: "more"}},
 	})
@@ -85,7 +86,7 @@ func TestScreen(t *testing.T) {
 	if diff := cmp.Diff(want, out.String()); diff != "" {
 		t.Errorf("colour, wrapped prose, and an excerpt that fits (-want +got):\n%s", diff)
 	}
-	if s := newScreen(&out, func(string) string { return "" }); s.colour || s.width != 0 {
+	if s := terminal.NewScreen(&out, func(string) string { return "" }); s.Colour || s.Width != 0 {
 		t.Errorf("what is no terminal has %+v", s)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
 func newValidate(a *app) *cobra.Command {
@@ -40,7 +42,7 @@ func newValidate(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return printValid(a.console, form, result)
+			return printValid(a.Console, form, result)
 		},
 	}
 	config.register(cmd)
@@ -48,30 +50,30 @@ func newValidate(a *app) *cobra.Command {
 	return cmd
 }
 
-func printValid(con *console, form string, e *evaluated) error {
+func printValid(con *terminal.Console, form string, e *evaluated) error {
 	switch form {
 	case formatJSON:
 		for _, warning := range e.Warnings {
-			printWarning(con.err, warning)
+			printWarning(con.Err, warning)
 		}
-		return printJSON(con.out, validated(e))
+		return printJSON(con.Out, validated(e))
 	case formatSARIF:
-		return printSARIF(con.out, here(), e.Warnings, true)
+		return printSARIF(con.Out, here(), e.Warnings, true)
 	case formatGitHub:
-		if err := printGitHub(con.out, here(), e.Warnings); err != nil {
+		if err := printGitHub(con.Out, here(), e.Warnings); err != nil {
 			return err
 		}
 	default:
 		for _, warning := range e.Warnings {
-			printWarning(con.out, warning)
+			printWarning(con.Out, warning)
 		}
 	}
-	return con.out.verdict("ok", valid(e))
+	return con.Out.Success("ok", valid(e))
 }
 
 // valid is the line of a config that compiles.
 func valid(e *evaluated) string {
-	text := fmt.Sprintf("%s — %d resource(s)", oneLine(e.Config), len(e.Document.Nodes))
+	text := fmt.Sprintf("%s — %d resource(s)", safetext.Name(e.Config), len(e.Document.Nodes))
 	if len(e.EnvsSelected) > 0 {
 		text += fmt.Sprintf(", %d environment(s) [%s]", len(e.EnvsSelected), strings.Join(e.EnvsSelected, ", "))
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
 func newVerify(a *app) *cobra.Command {
@@ -35,9 +36,9 @@ func newVerify(a *app) *cobra.Command {
 				return inArtifact(args[0], err)
 			}
 			if format.json {
-				return printJSON(a.out, newArtifactFile(args[0], data, verified).document())
+				return printJSON(a.Out, newArtifactFile(args[0], data, verified).document())
 			}
-			return a.out.verdict("ok", oneLine(args[0])+": hash and provider pins verified")
+			return a.Out.Success("ok", safetext.Name(args[0])+": hash and provider pins verified")
 		},
 	}
 	format.registerJSON(cmd)
@@ -58,6 +59,6 @@ func inArtifact(name string, err error) error {
 		return err
 	}
 	named := *e
-	named.File, named.Message = name, oneLine(name)+": "+e.Message
+	named.File, named.Message = name, safetext.Name(name)+": "+e.Message
 	return &named
 }
