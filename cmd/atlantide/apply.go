@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
@@ -212,9 +213,7 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 		if nothing {
 			return false, nil
 		}
-		for _, warning := range p.evaluated.Warnings {
-			printWarning(c.Err, warning)
-		}
+		diagnostic.PrintWarnings(c.Err, p.evaluated.Warnings...)
 		return false, c.run.canAsk(c.Console, true)
 	}
 	if err := printPlanText(c.Console, p, &c.view); err != nil {

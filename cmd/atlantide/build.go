@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
@@ -99,17 +101,13 @@ func newArtifactFile(name string, data []byte, a *ir.Artifact) *artifactFile {
 
 func printBuilt(con *terminal.Console, asJSON bool, e *evaluated, built *artifactFile) error {
 	if asJSON {
-		for _, warning := range e.Warnings {
-			printWarning(con.Err, warning)
-		}
+		diagnostic.PrintWarnings(con.Err, e.Warnings...)
 		document := built.document()
 		document.Config = e.Config
-		document.Diagnostics = diagnosticBodies(e.Warnings)
-		return printJSON(con.Out, document)
+		document.Diagnostics = jsondoc.Diagnostics(e.Warnings)
+		return jsondoc.Print(con.Out, document)
 	}
-	for _, warning := range e.Warnings {
-		printWarning(con.Out, warning)
-	}
+	diagnostic.PrintWarnings(con.Out, e.Warnings...)
 	return con.Out.Success("built", built.summary())
 }
 
@@ -136,23 +134,23 @@ func pinsText(pins map[string]string, cut int) string {
 
 // artifactDocument is what build and verify print as JSON.
 type artifactDocument struct {
-	SchemaVersion int               `json:"schema_version"`
-	OK            bool              `json:"ok"`
-	Artifact      string            `json:"artifact"`
-	Config        string            `json:"config,omitempty"` // of build
-	Nodes         int               `json:"nodes"`
-	IRHash        string            `json:"ir_hash"`
-	SHA256        string            `json:"sha256"`
-	Bytes         int               `json:"bytes"`
-	ProviderPins  map[string]string `json:"provider_pins"`
-	ComponentPins map[string]string `json:"component_pins"`
-	Envs          envsOfRun         `json:"envs"`
-	Diagnostics   []diagnosticBody  `json:"diagnostics,omitempty"`
+	SchemaVersion int                  `json:"schema_version"`
+	OK            bool                 `json:"ok"`
+	Artifact      string               `json:"artifact"`
+	Config        string               `json:"config,omitempty"` // of build
+	Nodes         int                  `json:"nodes"`
+	IRHash        string               `json:"ir_hash"`
+	SHA256        string               `json:"sha256"`
+	Bytes         int                  `json:"bytes"`
+	ProviderPins  map[string]string    `json:"provider_pins"`
+	ComponentPins map[string]string    `json:"component_pins"`
+	Envs          envsOfRun            `json:"envs"`
+	Diagnostics   []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
 }
 
 func (f *artifactFile) document() artifactDocument {
 	return artifactDocument{
-		SchemaVersion: schemaVersion, OK: true, Artifact: f.name,
+		SchemaVersion: jsondoc.SchemaVersion, OK: true, Artifact: f.name,
 		Nodes: len(f.Document.Nodes), IRHash: f.Hash, SHA256: f.checksum, Bytes: f.bytes,
 		ProviderPins: present(f.Pins), ComponentPins: present(f.ComponentPins),
 		Envs: newEnvsOfRun(f.EnvsDeclared, f.EnvsSelected),

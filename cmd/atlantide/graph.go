@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/graph"
@@ -51,9 +52,7 @@ func newGraph(a *app) *cobra.Command {
 				return err
 			}
 			defer w.Close()
-			for _, warning := range e.Warnings {
-				printWarning(a.Err, warning)
-			}
+			diagnostic.PrintWarnings(a.Err, e.Warnings...)
 			var marks map[string]graph.Mark
 			var refused error
 			if withPlan {

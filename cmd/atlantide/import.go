@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
@@ -102,9 +104,7 @@ func (c *importCommand) importInto(ctx context.Context, w *workspace, e *evaluat
 		return err
 	}
 	at.banner(told)
-	for _, warning := range e.Warnings {
-		printWarning(told, warning)
-	}
+	diagnostic.PrintWarnings(told, e.Warnings...)
 	known, err := session(w.Project, at.given)
 	if err != nil {
 		return err
@@ -136,11 +136,11 @@ func (c *importCommand) importInto(ctx context.Context, w *workspace, e *evaluat
 
 // importableDocument is what import prints as JSON without a resource.
 type importableDocument struct {
-	SchemaVersion int              `json:"schema_version"`
-	OK            bool             `json:"ok"`
-	Importable    []importableBody `json:"importable"`
-	State         string           `json:"state"`
-	Diagnostics   []diagnosticBody `json:"diagnostics,omitempty"`
+	SchemaVersion int                  `json:"schema_version"`
+	OK            bool                 `json:"ok"`
+	Importable    []importableBody     `json:"importable"`
+	State         string               `json:"state"`
+	Diagnostics   []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
 }
 
 type importableBody struct {
@@ -157,11 +157,11 @@ func (c *importCommand) listImportable(ctx context.Context, w *workspace, at *ta
 	}
 	nodes := w.engine.Importable(request, snapshot)
 	if c.format.json {
-		document := importableDocument{SchemaVersion: schemaVersion, OK: true, Importable: []importableBody{}, State: at.Label, Diagnostics: diagnosticBodies(e.Warnings)}
+		document := importableDocument{SchemaVersion: jsondoc.SchemaVersion, OK: true, Importable: []importableBody{}, State: at.Label, Diagnostics: jsondoc.Diagnostics(e.Warnings)}
 		for _, n := range nodes {
 			document.Importable = append(document.Importable, importableBody{n.NodeID, n.Type, n.IdentityField})
 		}
-		return printJSON(c.Out, document)
+		return jsondoc.Print(c.Out, document)
 	}
 	if len(nodes) == 0 {
 		_, err := fmt.Fprintln(c.Out, c.Out.Styled(terminal.Faint, "the state records every resource that the config declares; there is nothing to import"))
@@ -249,18 +249,18 @@ func (i *imported) about(n *apply.ImportedNode) string {
 
 // importDocument is what import prints as JSON (cli.md 8), also where it failed.
 type importDocument struct {
-	SchemaVersion int          `json:"schema_version"`
-	OK            bool         `json:"ok"`
-	Error         *failureBody `json:"error,omitempty"`
+	SchemaVersion int            `json:"schema_version"`
+	OK            bool           `json:"ok"`
+	Error         *jsondoc.Error `json:"error,omitempty"`
 	apply.ImportReport
-	State       string           `json:"state"`
-	Diagnostics []diagnosticBody `json:"diagnostics,omitempty"`
+	State       string               `json:"state"`
+	Diagnostics []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
 }
 
 // printImport prints the document; failed is what ended the import before its end.
 func printImport(ctx context.Context, con *terminal.Console, i *imported, warnings []model.Diagnostic, failed error) error {
 	document := importDocument{
-		SchemaVersion: schemaVersion, OK: true, ImportReport: *i.ImportReport, State: i.label, Diagnostics: diagnosticBodies(warnings),
+		SchemaVersion: jsondoc.SchemaVersion, OK: true, ImportReport: *i.ImportReport, State: i.label, Diagnostics: jsondoc.Diagnostics(warnings),
 	}
 	document.Nodes = slices.Clone(i.Nodes)
 	for k := range document.Nodes {
@@ -278,11 +278,11 @@ func printImport(ctx context.Context, con *terminal.Console, i *imported, warnin
 		failed = i.refusal()
 	}
 	if failed != nil {
-		body := failure(failed)
+		body := jsondoc.NewFailure(failed)
 		document.OK, document.Error = false, &body.Error
 		document.Diagnostics = append(body.Diagnostics, document.Diagnostics...)
 	}
-	if err := printJSON(con.Out, document); err != nil {
+	if err := jsondoc.Print(con.Out, document); err != nil {
 		return err
 	}
 	if failed != nil {

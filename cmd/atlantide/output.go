@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
@@ -266,7 +267,7 @@ func (c *outputCommand) printOutputDocument(recorded []recordedOutput, label str
 	}
 	if c.name != "" {
 		key := recorded[0].key
-		return printJSON(c.Out, outputDocument{SchemaVersion: schemaVersion, OK: true, Name: key, Value: values[key], State: label})
+		return jsondoc.Print(c.Out, outputDocument{SchemaVersion: jsondoc.SchemaVersion, OK: true, Name: key, Value: values[key], State: label})
 	}
-	return printJSON(c.Out, outputsDocument{SchemaVersion: schemaVersion, OK: true, Outputs: values, State: label})
+	return jsondoc.Print(c.Out, outputsDocument{SchemaVersion: jsondoc.SchemaVersion, OK: true, Outputs: values, State: label})
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -325,9 +326,7 @@ func printPlanText(con *terminal.Console, p *planned, view *planView) error {
 	if err != nil {
 		return err
 	}
-	for _, warning := range p.evaluated.Warnings {
-		printWarning(con.Out, warning)
-	}
+	diagnostic.PrintWarnings(con.Out, p.evaluated.Warnings...)
 	text := p.TextWith(plan.TextOptions{Detail: view.detail(con.Out), ShowUnchanged: view.showUnchanged, Paint: painter(con.Out)})
 	if digest != "" {
 		text += "\ndigest: " + digest + "\n"

@@ -3,6 +3,8 @@ package main
 import (
 	"encoding/json"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
@@ -10,24 +12,24 @@ import (
 // planDocument is what plan prints as JSON (cli.md 8). The document of a plan that was
 // refused is a failure with the plan beside the error.
 type planDocument struct {
-	SchemaVersion int              `json:"schema_version"`
-	OK            bool             `json:"ok"`
-	Error         *failureBody     `json:"error,omitempty"`
-	Summary       json.RawMessage  `json:"summary"`
-	Inputs        json.RawMessage  `json:"inputs"`
-	Envs          json.RawMessage  `json:"envs"`
-	Changes       json.RawMessage  `json:"changes"`
-	Outputs       json.RawMessage  `json:"outputs"`
-	Changed       json.RawMessage  `json:"outputs_changed"`
-	Violations    json.RawMessage  `json:"violations"`
-	Warnings      json.RawMessage  `json:"warnings"`
-	Blocked       json.RawMessage  `json:"blocked"`
-	Secrets       json.RawMessage  `json:"secrets,omitempty"` // "skipped"
-	Digest        string           `json:"digest,omitempty"`
-	DryRun        *bool            `json:"dry_run,omitempty"` // of an apply that ended after its plan,
-	Applied       *bool            `json:"applied,omitempty"` // and of nothing else
-	State         string           `json:"state"`
-	Diagnostics   []diagnosticBody `json:"diagnostics,omitempty"`
+	SchemaVersion int                  `json:"schema_version"`
+	OK            bool                 `json:"ok"`
+	Error         *jsondoc.Error       `json:"error,omitempty"`
+	Summary       json.RawMessage      `json:"summary"`
+	Inputs        json.RawMessage      `json:"inputs"`
+	Envs          json.RawMessage      `json:"envs"`
+	Changes       json.RawMessage      `json:"changes"`
+	Outputs       json.RawMessage      `json:"outputs"`
+	Changed       json.RawMessage      `json:"outputs_changed"`
+	Violations    json.RawMessage      `json:"violations"`
+	Warnings      json.RawMessage      `json:"warnings"`
+	Blocked       json.RawMessage      `json:"blocked"`
+	Secrets       json.RawMessage      `json:"secrets,omitempty"` // "skipped"
+	Digest        string               `json:"digest,omitempty"`
+	DryRun        *bool                `json:"dry_run,omitempty"` // of an apply that ended after its plan,
+	Applied       *bool                `json:"applied,omitempty"` // and of nothing else
+	State         string               `json:"state"`
+	Diagnostics   []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
 }
 
 // printPlanDocument prints a plan; of further, what a plan alone does not say is taken. A
@@ -37,9 +39,7 @@ func printPlanDocument(con *terminal.Console, p *planned, values bool, further p
 	if err != nil {
 		return err
 	}
-	for _, warning := range p.evaluated.Warnings {
-		printWarning(con.Err, warning)
-	}
+	diagnostic.PrintWarnings(con.Err, p.evaluated.Warnings...)
 	payload := p.Payload()
 	if values {
 		payload = p.PayloadWithValues()
@@ -50,13 +50,13 @@ func printPlanDocument(con *terminal.Console, p *planned, values bool, further p
 	}
 	document.Digest, document.State = digest, p.label
 	document.DryRun, document.Applied = further.DryRun, further.Applied
-	document.Diagnostics = diagnosticBodies(p.evaluated.Warnings)
+	document.Diagnostics = jsondoc.Diagnostics(p.evaluated.Warnings)
 	if p.refused != nil {
-		failed := failure(p.refused)
+		failed := jsondoc.NewFailure(p.refused)
 		document.OK, document.Error = false, &failed.Error
 		document.Diagnostics = append(failed.Diagnostics, document.Diagnostics...)
 	}
-	if err := printJSON(con.Out, document); err != nil {
+	if err := jsondoc.Print(con.Out, document); err != nil {
 		return err
 	}
 	if p.refused != nil {
@@ -66,7 +66,7 @@ func printPlanDocument(con *terminal.Console, p *planned, values bool, further p
 }
 
 func newPlanDocument(payload map[string]any) (*planDocument, error) {
-	d := &planDocument{SchemaVersion: schemaVersion, OK: true}
+	d := &planDocument{SchemaVersion: jsondoc.SchemaVersion, OK: true}
 	for key, at := range map[string]*json.RawMessage{
 		"summary": &d.Summary, "inputs": &d.Inputs, "envs": &d.Envs, "changes": &d.Changes, "outputs": &d.Outputs, "outputs_changed": &d.Changed,
 		"violations": &d.Violations, "warnings": &d.Warnings, "blocked": &d.Blocked, "secrets": &d.Secrets,

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
@@ -188,7 +189,7 @@ func (r *refreshed) summary(failed error) string {
 		}
 	}
 	if failed != nil {
-		parts = append(parts, fmt.Sprintf("%d failed", 1+len(typed(failed).AlsoFailed)))
+		parts = append(parts, fmt.Sprintf("%d failed", 1+len(jsondoc.AsError(failed).AlsoFailed)))
 	}
 	if len(parts) == 0 {
 		return "Refresh: no drift found in the checked fields\n"
@@ -229,17 +230,17 @@ func named(what string, names []string) string {
 
 // driftDocument is what refresh prints as JSON (cli.md 8), also beside an error.
 type driftDocument struct {
-	SchemaVersion int               `json:"schema_version"`
-	OK            bool              `json:"ok"`
-	Error         *failureBody      `json:"error,omitempty"`
-	Drift         bool              `json:"drift"`
-	Nodes         []apply.NodeDrift `json:"nodes"`
-	State         string            `json:"state"`
-	Diagnostics   []diagnosticBody  `json:"diagnostics,omitempty"`
+	SchemaVersion int                  `json:"schema_version"`
+	OK            bool                 `json:"ok"`
+	Error         *jsondoc.Error       `json:"error,omitempty"`
+	Drift         bool                 `json:"drift"`
+	Nodes         []apply.NodeDrift    `json:"nodes"`
+	State         string               `json:"state"`
+	Diagnostics   []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
 }
 
 func printDrift(ctx context.Context, con *terminal.Console, r *refreshed, failed error) error {
-	document := driftDocument{SchemaVersion: schemaVersion, OK: failed == nil, Drift: r.Drift.Drift, State: r.label, Nodes: []apply.NodeDrift{}}
+	document := driftDocument{SchemaVersion: jsondoc.SchemaVersion, OK: failed == nil, Drift: r.Drift.Drift, State: r.label, Nodes: []apply.NodeDrift{}}
 	for _, n := range r.Nodes {
 		changed := make(map[string]apply.FieldDrift, len(n.Changed))
 		for field, values := range n.Changed {
@@ -253,11 +254,11 @@ func printDrift(ctx context.Context, con *terminal.Console, r *refreshed, failed
 		document.Nodes = append(document.Nodes, n)
 	}
 	if failed == nil {
-		return printJSON(con.Out, document)
+		return jsondoc.Print(con.Out, document)
 	}
-	body := failure(failed)
+	body := jsondoc.NewFailure(failed)
 	document.Error, document.Diagnostics = &body.Error, body.Diagnostics
-	if err := printJSON(con.Out, document); err != nil {
+	if err := jsondoc.Print(con.Out, document); err != nil {
 		return err
 	}
 	return failing(ctx)

@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -111,13 +113,13 @@ func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err e
 		err = a.runs.interrupted(err)
 	}
 	if told := tellError(a.Console, requestedFormat(cmd, args, err), err); told != nil {
-		printError(a.Err, told)
+		diagnostic.PrintError(a.Err, told)
 	}
 	if usage, ok := errors.AsType[*usageError](err); ok {
 		_, _ = a.Err.Write([]byte(shortUsage(usage.cmd))) // nobody is left to tell
 	}
 	if a.globals.debug {
-		printTrace(a.Err, err)
+		diagnostic.PrintTrace(a.Err, err)
 	}
 	return code
 }
@@ -126,16 +128,16 @@ func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err e
 func tellError(con *terminal.Console, format string, err error) error {
 	switch format {
 	case formatJSON:
-		return printJSON(con.Out, failure(err))
+		return jsondoc.Print(con.Out, jsondoc.NewFailure(err))
 	case formatGitHub:
-		return printGitHub(con.Out, here(), model.Diagnostics(typed(err)))
+		return diagnostic.PrintGitHub(con.Out, diagnostic.CurrentRepository(), model.Diagnostics(jsondoc.AsError(err)))
 	case formatSARIF:
-		return printSARIF(con.Out, here(), model.Diagnostics(typed(err)), false)
+		return diagnostic.PrintSARIF(con.Out, diagnostic.CurrentRepository(), model.Diagnostics(jsondoc.AsError(err)), false)
 	}
-	if typed(err).Kind == model.InterruptedRunError {
-		con.Err.Message("interrupted:", terminal.Bad, strings.TrimPrefix(typed(err).Message, "interrupted: "))
+	if jsondoc.AsError(err).Kind == model.InterruptedRunError {
+		con.Err.Message("interrupted:", terminal.Bad, strings.TrimPrefix(jsondoc.AsError(err).Message, "interrupted: "))
 		return nil
 	}
-	printError(con.Err, err)
+	diagnostic.PrintError(con.Err, err)
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -198,22 +199,22 @@ type runDocument struct {
 	OK            bool `json:"ok"`
 	Applied       bool `json:"applied"`
 	runBody
-	Warnings    []string         `json:"warnings,omitempty"` // of the plan
-	Diagnostics []diagnosticBody `json:"diagnostics,omitempty"`
-	State       string           `json:"state"`
+	Warnings    []string             `json:"warnings,omitempty"` // of the plan
+	Diagnostics []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
+	State       string               `json:"state"`
 }
 
 // runBody is what a run did.
 type runBody struct {
 	*apply.Report
 
-	Abandoned []string `json:"abandoned,omitempty"`
-	Outputs   valueMap `json:"outputs"` // a sensitive one is null
+	Abandoned []string       `json:"abandoned,omitempty"`
+	Outputs   jsondoc.Values `json:"outputs"` // a sensitive one is null
 }
 
 // failedRunDocument is a failure, and what the run did before it.
 type failedRunDocument struct {
-	failureDocument
+	jsondoc.Failure
 
 	Report *runBody `json:"report,omitempty"` // nil = it ended before its first step
 	State  string   `json:"state"`
@@ -222,18 +223,18 @@ type failedRunDocument struct {
 func (m *runMonitor) printRunDocument(ctx context.Context, r *ran, failed error) error {
 	body := r.body()
 	if failed == nil {
-		document := runDocument{SchemaVersion: schemaVersion, OK: true, Applied: true, runBody: *body, State: r.label}
+		document := runDocument{SchemaVersion: jsondoc.SchemaVersion, OK: true, Applied: true, runBody: *body, State: r.label}
 		if r.shown != nil {
-			document.Warnings, document.Diagnostics = r.shown.Plan.Warnings, diagnosticBodies(r.shown.evaluated.Warnings)
+			document.Warnings, document.Diagnostics = r.shown.Plan.Warnings, jsondoc.Diagnostics(r.shown.evaluated.Warnings)
 		}
-		return printJSON(m.Out, document)
+		return jsondoc.Print(m.Out, document)
 	}
 	code := exitError
 	if ctx.Err() != nil {
 		code = exitInterrupted
 		failed = m.interrupted(failed)
 	}
-	if err := printJSON(m.Out, failedRunDocument{failureDocument: failure(failed), Report: body, State: r.label}); err != nil {
+	if err := jsondoc.Print(m.Out, failedRunDocument{Failure: jsondoc.NewFailure(failed), Report: body, State: r.label}); err != nil {
 		return err
 	}
 	return silentError(code)
@@ -244,7 +245,7 @@ func (r *ran) body() *runBody {
 	if r.Report == nil {
 		return nil
 	}
-	outputs := make(valueMap, len(r.Outputs))
+	outputs := make(jsondoc.Values, len(r.Outputs))
 	for key, value := range r.Outputs {
 		if slices.Contains(r.SensitiveOutputs, key) {
 			value = nil

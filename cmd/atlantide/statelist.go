@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -74,11 +75,11 @@ func listState(ctx context.Context, a *app, place *stateFlags, asJSON bool) erro
 	}
 	list := engine.ListState(snapshot)
 	if asJSON {
-		document := stateListDocument{SchemaVersion: schemaVersion, OK: true, State: d.at.Label, Nodes: []stateNode{}}
+		document := stateListDocument{SchemaVersion: jsondoc.SchemaVersion, OK: true, State: d.at.Label, Nodes: []stateNode{}}
 		for _, n := range list {
 			document.Nodes = append(document.Nodes, stateNode{n.ID, n.Type, n.Provider, n.Status, n.Drifted, append([]string{}, n.Dependencies...)})
 		}
-		return printJSON(a.Out, document)
+		return jsondoc.Print(a.Out, document)
 	}
 	if len(list) == 0 {
 		_, err := fmt.Fprintln(a.Out, a.Out.Styled(terminal.Faint, "the state is empty"))
@@ -125,19 +126,19 @@ func newStateShow(a *app) *cobra.Command {
 
 // stateShowDocument is what state show prints as JSON (cli.md 8).
 type stateShowDocument struct {
-	SchemaVersion   int      `json:"schema_version"`
-	OK              bool     `json:"ok"`
-	State           string   `json:"state"`
-	NodeID          string   `json:"node_id"`
-	Type            string   `json:"type"`
-	Provider        string   `json:"provider"`
-	ProviderVersion string   `json:"provider_version"`
-	Status          string   `json:"status"`
-	Drifted         bool     `json:"drifted"`
-	PreventDestroy  bool     `json:"prevent_destroy"`
-	DependsOn       []string `json:"depends_on"`
-	Properties      valueMap `json:"properties"`
-	Outputs         valueMap `json:"outputs"`
+	SchemaVersion   int            `json:"schema_version"`
+	OK              bool           `json:"ok"`
+	State           string         `json:"state"`
+	NodeID          string         `json:"node_id"`
+	Type            string         `json:"type"`
+	Provider        string         `json:"provider"`
+	ProviderVersion string         `json:"provider_version"`
+	Status          string         `json:"status"`
+	Drifted         bool           `json:"drifted"`
+	PreventDestroy  bool           `json:"prevent_destroy"`
+	DependsOn       []string       `json:"depends_on"`
+	Properties      jsondoc.Values `json:"properties"`
+	Outputs         jsondoc.Values `json:"outputs"`
 }
 
 func (c *stateShowCommand) showState(ctx context.Context, id string) error {
@@ -168,12 +169,12 @@ func (c *stateShowCommand) showState(ctx context.Context, id string) error {
 		return err
 	}
 	document := &stateShowDocument{
-		SchemaVersion: schemaVersion, OK: true, State: d.at.Label, NodeID: id, Type: row.Type, Provider: row.Provider,
+		SchemaVersion: jsondoc.SchemaVersion, OK: true, State: d.at.Label, NodeID: id, Type: row.Type, Provider: row.Provider,
 		ProviderVersion: row.ProviderVersion, Status: row.Status, Drifted: row.InputHash == "", PreventDestroy: row.PreventDestroy,
 		DependsOn: append([]string{}, row.Dependencies...), Properties: veiled(row.Properties, schema, c.reveal, func(string) bool { return false }), Outputs: outputs,
 	}
 	if c.format.json {
-		return printJSON(c.Out, document)
+		return jsondoc.Print(c.Out, document)
 	}
 	_, err = fmt.Fprint(c.Out, document.text(c.Out))
 	return err

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/graph"
@@ -87,7 +89,7 @@ func rendered(name string) map[string]string {
 	var table, failed bytes.Buffer
 	a := newApp(strings.NewReader(""), &table, io.Discard)
 	_ = a.Out.Table([]string{"NODE"}, [][]string{{name, "x"}}, nil)
-	printError(terminal.Screen{Writer: &failed}, &model.Error{Message: "no", NodeID: name, Op: "create"})
+	diagnostic.PrintError(terminal.Screen{Writer: &failed}, &model.Error{Message: "no", NodeID: name, Op: "create"})
 	g, err := graph.Build(map[string][]string{})
 	if err != nil {
 		panic(err)
@@ -118,14 +120,14 @@ func checkRenderers(t *testing.T, name, other string) {
 	}
 	var out bytes.Buffer
 	for _, s := range []terminal.Screen{{Writer: &out}, {Writer: &out, Width: 40}} {
-		printError(s, e)
-		printWarning(s, model.Diagnostic{Message: name, Place: model.Place{Source: other, Line: 1, Col: 1}})
-		printTrace(s, errors.Join(e, errors.New(name)))
+		diagnostic.PrintError(s, e)
+		diagnostic.PrintWarnings(s, model.Diagnostic{Message: name, Place: model.Place{Source: other, Line: 1, Col: 1}})
+		diagnostic.PrintTrace(s, errors.Join(e, errors.New(name)))
 		_ = s.Success("wrote", name)
 	}
-	_ = printGitHub(&out, repository{}, model.Diagnostics(e))
-	_ = printSARIF(&out, repository{}, model.Diagnostics(e), false)
-	_ = printJSON(&out, failure(e))
+	_ = diagnostic.PrintGitHub(&out, diagnostic.Repository{}, model.Diagnostics(e))
+	_ = diagnostic.PrintSARIF(&out, diagnostic.Repository{}, model.Diagnostics(e), false)
+	_ = jsondoc.Print(&out, jsondoc.NewFailure(e))
 	report := apply.NewReport()
 	report.Orphaned[name], report.PutOff[other], report.RollbackFailed[name] = other, name, other
 	report.RollbackSkipped, report.Outputs = &name, map[string]any{name: other}
@@ -146,7 +148,7 @@ func checkRenderers(t *testing.T, name, other string) {
 func checkDocument(t *testing.T, name, value string) {
 	t.Helper()
 	var out bytes.Buffer
-	if err := printJSON(&out, map[string]any{"values": valueMap{name: value}}); err != nil {
+	if err := jsondoc.Print(&out, map[string]any{"values": jsondoc.Values{name: value}}); err != nil {
 		t.Fatal(err)
 	}
 	seen(t, "json", out.String())

@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
@@ -53,20 +55,16 @@ func newValidate(a *app) *cobra.Command {
 func printValid(con *terminal.Console, form string, e *evaluated) error {
 	switch form {
 	case formatJSON:
-		for _, warning := range e.Warnings {
-			printWarning(con.Err, warning)
-		}
-		return printJSON(con.Out, validated(e))
+		diagnostic.PrintWarnings(con.Err, e.Warnings...)
+		return jsondoc.Print(con.Out, validated(e))
 	case formatSARIF:
-		return printSARIF(con.Out, here(), e.Warnings, true)
+		return diagnostic.PrintSARIF(con.Out, diagnostic.CurrentRepository(), e.Warnings, true)
 	case formatGitHub:
-		if err := printGitHub(con.Out, here(), e.Warnings); err != nil {
+		if err := diagnostic.PrintGitHub(con.Out, diagnostic.CurrentRepository(), e.Warnings); err != nil {
 			return err
 		}
 	default:
-		for _, warning := range e.Warnings {
-			printWarning(con.Out, warning)
-		}
+		diagnostic.PrintWarnings(con.Out, e.Warnings...)
 	}
 	return con.Out.Success("ok", valid(e))
 }
@@ -81,12 +79,12 @@ func valid(e *evaluated) string {
 }
 
 type validateDocument struct {
-	SchemaVersion int              `json:"schema_version"`
-	OK            bool             `json:"ok"`
-	Config        string           `json:"config"`
-	Resources     int              `json:"resources"`
-	Envs          envsOfRun        `json:"envs"`
-	Diagnostics   []diagnosticBody `json:"diagnostics,omitempty"`
+	SchemaVersion int                  `json:"schema_version"`
+	OK            bool                 `json:"ok"`
+	Config        string               `json:"config"`
+	Resources     int                  `json:"resources"`
+	Envs          envsOfRun            `json:"envs"`
+	Diagnostics   []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
 }
 
 type envsOfRun struct {
@@ -100,8 +98,8 @@ func newEnvsOfRun(declared, selected []string) envsOfRun {
 
 func validated(e *evaluated) validateDocument {
 	return validateDocument{
-		SchemaVersion: schemaVersion, OK: true, Config: e.Config, Resources: len(e.Document.Nodes),
+		SchemaVersion: jsondoc.SchemaVersion, OK: true, Config: e.Config, Resources: len(e.Document.Nodes),
 		Envs:        newEnvsOfRun(e.EnvsDeclared, e.EnvsSelected),
-		Diagnostics: diagnosticBodies(e.Warnings),
+		Diagnostics: jsondoc.Diagnostics(e.Warnings),
 	}
 }

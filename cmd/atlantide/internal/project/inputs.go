@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/engine/model/tomltext"
@@ -135,16 +136,13 @@ func (in *Inputs) Mistyped(read map[string]any, defaults map[string]string) []mo
 			continue
 		}
 		mistyped = append(mistyped, model.Diagnostic{
-			Code: MistypedInput, Severity: model.SeverityWarning,
+			Code: diagnostic.MistypedInput, Severity: model.SeverityWarning,
 			Message: fmt.Sprintf("--var '%s' is text, and %s", sourcetree.Shown(g.name), kind),
 			Hint:    "a --var-file keeps types",
 		})
 	}
 	return mistyped
 }
-
-// MistypedInput is the code of an input that is text in place of something else.
-const MistypedInput model.Kind = "MistypedInput"
 
 // Unread lists what the command line gave and a config did not read, in the order it
 // was given; read is what it did read, defaults included. strict takes the keys of files
@@ -156,7 +154,7 @@ func (in *Inputs) Unread(read map[string]any, strict bool) []model.Diagnostic {
 		if _, ok := read[g.name]; ok || g.file != "" && !strict {
 			continue
 		}
-		d := model.Diagnostic{Code: UnreadInput, Severity: model.SeverityWarning, Hint: model.DidYouMean(g.name, known)}
+		d := model.Diagnostic{Code: diagnostic.UnreadInput, Severity: model.SeverityWarning, Hint: model.DidYouMean(g.name, known)}
 		if strict {
 			d.Severity = model.SeverityError
 		}
@@ -169,6 +167,3 @@ func (in *Inputs) Unread(read map[string]any, strict bool) []model.Diagnostic {
 	}
 	return unread
 }
-
-// UnreadInput is the code of an input that was given and not read.
-const UnreadInput model.Kind = "UnreadInput"

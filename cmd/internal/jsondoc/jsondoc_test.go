@@ -1,4 +1,4 @@
-package main
+package jsondoc
 
 import (
 	"bytes"
@@ -9,10 +9,10 @@ import (
 )
 
 // A document says what it was given, and holds nothing that a terminal acts on.
-func TestPrintJSON(t *testing.T) {
+func TestPrint(t *testing.T) {
 	given := map[string]any{"text": "é ✓ \u202e right to left \u009b2J \x7f <b> \n", "key\u2066": "x"}
 	var out bytes.Buffer
-	if err := printJSON(&out, given); err != nil {
+	if err := Print(&out, given); err != nil {
 		t.Fatal(err)
 	}
 	want := "{\n  \"key\\u2066\": \"x\",\n  \"text\": \"é ✓ \\u202e right to left \\u009b2J \\u007f <b> \\n\"\n}\n"

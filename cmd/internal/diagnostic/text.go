@@ -1,45 +1,44 @@
-package main
+// Package diagnostic prints errors and warnings: as text with a source excerpt, as GitHub
+// workflow commands, and as a SARIF log. Their JSON form is in package jsondoc.
+//
+// It must not know commands, flags or exit codes.
+package diagnostic
 
 import (
 	"errors"
 	"fmt"
 	"strings"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// typed is err as the engine's error; a plain one is an AtlantideError.
-func typed(err error) *model.Error {
-	if e, ok := errors.AsType[*model.Error](err); ok {
-		return e
-	}
-	return &model.Error{Kind: model.AtlantideError, Message: err.Error()}
-}
-
-// printError writes an error as people read it: its place, its message, the offending
+// PrintError writes an error as people read it: its place, its message, the offending
 // line with a caret under the column, the further places, then what else failed
 // (cli.md 10).
-func printError(s terminal.Screen, err error) {
-	e := typed(err)
-	s.Message("error:", terminal.Bad, where(e)+e.Error())
+func PrintError(s terminal.Screen, err error) {
+	e := jsondoc.AsError(err)
+	s.Message("error:", terminal.Bad, nodePrefix(e)+e.Error())
 	printExcerpt(s, model.Place{Line: e.Line, Col: e.Col, Source: e.Source}, terminal.Bad)
 	printRelated(s, e.Related)
 	for _, also := range e.AlsoFailed {
-		s.Message("  and:", terminal.Bad, where(also)+also.Error())
+		s.Message("  and:", terminal.Bad, nodePrefix(also)+also.Error())
 	}
 }
 
-// printWarning writes a diagnostic that is no error.
-func printWarning(s terminal.Screen, d model.Diagnostic) {
-	e := model.Error{Message: d.Message, Hint: d.Hint, Line: d.Line, Col: d.Col}
-	s.Warning(e.Error())
-	printExcerpt(s, d.Place, terminal.Notice)
-	printRelated(s, d.Related)
+// PrintWarnings writes a diagnostic that is no error.
+func PrintWarnings(s terminal.Screen, warnings ...model.Diagnostic) {
+	for _, d := range warnings {
+		e := model.Error{Message: d.Message, Hint: d.Hint, Line: d.Line, Col: d.Col}
+		s.Warning(e.Error())
+		printExcerpt(s, d.Place, terminal.Notice)
+		printRelated(s, d.Related)
+	}
 }
 
-func where(e *model.Error) string {
+func nodePrefix(e *model.Error) string {
 	var parts []string
 	if e.NodeID != "" {
 		parts = append(parts, "node "+safetext.Name(e.NodeID))
@@ -86,9 +85,9 @@ func printExcerpt(s terminal.Screen, at model.Place, as terminal.Style) {
 	}
 }
 
-// printTrace writes the chain of causes, the outermost first. What was told already is not
+// PrintTrace writes the chain of causes, the outermost first. What was told already is not
 // told again where it is the whole chain.
-func printTrace(s terminal.Screen, err error) {
+func PrintTrace(s terminal.Screen, err error) {
 	if errors.Unwrap(err) == nil {
 		fmt.Fprintf(s, "trace: %T, without a cause\n", err)
 		return

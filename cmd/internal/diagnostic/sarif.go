@@ -1,11 +1,11 @@
-package main
+package diagnostic
 
 import (
 	"io"
 	"net/url"
 	"slices"
 
-	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
@@ -16,11 +16,11 @@ const (
 	homepage     = "https://github.com/atlantide-org/atlantide-operator"
 )
 
-// printSARIF writes a log of one run (SARIF 2.1.0). A run that found nothing is one
+// PrintSARIF writes a log of one run (SARIF 2.1.0). A run that found nothing is one
 // without results, which closes what an earlier one opened. What has no place in a file,
 // as an error in the command line, is a notification: code hosts refuse a result without
 // one.
-func printSARIF(w io.Writer, at repository, list []model.Diagnostic, succeeded bool) error {
+func PrintSARIF(w io.Writer, repo Repository, list []model.Diagnostic, succeeded bool) error {
 	run := sarifRun{
 		Tool:        sarifTool{Driver: sarifDriver{Name: "atlantide", Version: version.String(), InformationURI: homepage, Rules: []sarifRule{}}},
 		Invocations: []sarifInvocation{{ExecutionSuccessful: succeeded}},
@@ -37,9 +37,9 @@ func printSARIF(w io.Writer, at repository, list []model.Diagnostic, succeeded b
 			index = len(run.Tool.Driver.Rules)
 			run.Tool.Driver.Rules = append(run.Tool.Driver.Rules, sarifRule{ID: string(d.Code), ShortDescription: sarifText{ruleText(d.Code)}})
 		}
-		run.Results = append(run.Results, sarifResultOf(at, d, index))
+		run.Results = append(run.Results, sarifResultOf(repo, d, index))
 	}
-	return printJSON(w, sarifLog{Schema: sarifSchema, Version: sarifVersion, Runs: []sarifRun{run}})
+	return jsondoc.Print(w, sarifLog{Schema: sarifSchema, Version: sarifVersion, Runs: []sarifRun{run}})
 }
 
 // notify adds a diagnostic that has no place to what the tool says of its run.
@@ -50,8 +50,8 @@ func (run *sarifRun) notify(d model.Diagnostic) {
 		index = len(*known)
 		*known = append(*known, sarifRule{ID: string(d.Code), ShortDescription: sarifText{ruleText(d.Code)}})
 	}
-	said := &run.Invocations[0].Notifications
-	*said = append(*said, sarifNotification{
+	notifications := &run.Invocations[0].Notifications
+	*notifications = append(*notifications, sarifNotification{
 		Descriptor: sarifDescriptor{ID: string(d.Code), Index: index}, Level: string(d.Severity), Message: textOf(d),
 	})
 }
@@ -63,26 +63,26 @@ func textOf(d model.Diagnostic) sarifText {
 	return sarifText{d.Message + "; " + d.Hint}
 }
 
-func sarifResultOf(at repository, d model.Diagnostic, rule int) sarifResult {
+func sarifResultOf(repo Repository, d model.Diagnostic, rule int) sarifResult {
 	result := sarifResult{
 		RuleID: string(d.Code), RuleIndex: rule, Level: string(d.Severity), Message: textOf(d),
-		Locations: []sarifLocation{{PhysicalLocation: physical(at, d.Place)}},
+		Locations: []sarifLocation{{PhysicalLocation: physicalLocation(repo, d.Place)}},
 	}
 	for _, r := range d.Related {
 		if r.File == "" {
 			continue
 		}
 		result.RelatedLocations = append(result.RelatedLocations, sarifLocation{
-			ID: len(result.RelatedLocations) + 1, PhysicalLocation: physical(at, r.Place), Message: &sarifText{r.Message},
+			ID: len(result.RelatedLocations) + 1, PhysicalLocation: physicalLocation(repo, r.Place), Message: &sarifText{r.Message},
 		})
 	}
 	return result
 }
 
-// physical is where a place lies. Columns count code points, and an end is behind the
+// physicalLocation is where a place lies. Columns count code points, and an end is behind the
 // last character, as ours do.
-func physical(at repository, p model.Place) sarifPhysical {
-	path, inside := at.path(p.File)
+func physicalLocation(repo Repository, p model.Place) sarifPhysical {
+	path, inside := repo.path(p.File)
 	uri := url.URL{Path: path}
 	artifact := sarifArtifact{URIBaseID: "%SRCROOT%"}
 	if !inside {
@@ -97,47 +97,6 @@ func physical(at repository, p model.Place) sarifPhysical {
 		region.Snippet = &sarifText{p.Source}
 	}
 	return sarifPhysical{ArtifactLocation: artifact, Region: region}
-}
-
-// ruleText says what a code is about.
-func ruleText(code model.Kind) string {
-	switch code {
-	case model.LanguageError:
-		return "The config is not Atlas-lang, or its evaluation failed"
-	case model.FuelExhaustedError:
-		return "The evaluation takes more steps than it may"
-	case model.IRError:
-		return "A value cannot be part of the compiled config"
-	case model.RegistryError:
-		return "A declaration conflicts with another, or names what does not exist"
-	case model.CycleError:
-		return "Resources depend on one another in a circle"
-	case model.StackOutputCycleError:
-		return "Stack outputs refer to one another in a circle"
-	case model.ComponentError:
-		return "A component cannot be used, or is not what its lock pins"
-	case model.PolicyConfigError:
-		return "A policy is declared wrongly"
-	case model.InterruptedRunError:
-		return "The run was interrupted"
-	case model.HandleInText:
-		return "A handle was written into a text, which holds its name and not its value"
-	case model.HandleDecides:
-		return "A handle was asked what only its value could tell, which is known at apply"
-	case model.AssignmentIsLocal:
-		return "A compound assignment changes a name of the function only"
-	case model.PolicyWithoutEffect:
-		return "A policy is enforced in a way that judges nothing, or not what was meant"
-	case model.IgnoredFieldUnknown:
-		return "A change to be ignored names no field of the resource's type"
-	case project.UnreadInput:
-		return "An input was given that the config does not read"
-	case project.MistypedInput:
-		return "An input was given as text in place of something else"
-	case model.PolicyViolationError:
-		return "A mandatory policy objects to the plan"
-	}
-	return "The command failed"
 }
 
 type sarifLog struct {

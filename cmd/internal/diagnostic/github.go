@@ -1,4 +1,4 @@
-package main
+package diagnostic
 
 import (
 	"fmt"
@@ -10,9 +10,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// printGitHub writes each diagnostic as a workflow command, which GitHub shows beside
+// PrintGitHub writes each diagnostic as a workflow command, which GitHub shows beside
 // the line. Its further places follow as notices.
-func printGitHub(w io.Writer, at repository, list []model.Diagnostic) error {
+func PrintGitHub(w io.Writer, repo Repository, list []model.Diagnostic) error {
 	var lines strings.Builder
 	for _, d := range list {
 		command := "error"
@@ -23,9 +23,9 @@ func printGitHub(w io.Writer, at repository, list []model.Diagnostic) error {
 		if d.Hint != "" {
 			text += "; " + d.Hint
 		}
-		lines.WriteString(workflowCommand(command, at, d.Place, string(d.Code), text))
+		lines.WriteString(workflowCommand(command, repo, d.Place, string(d.Code), text))
 		for _, r := range d.Related {
-			lines.WriteString(workflowCommand("notice", at, r.Place, string(d.Code), r.Message))
+			lines.WriteString(workflowCommand("notice", repo, r.Place, string(d.Code), r.Message))
 		}
 	}
 	_, err := io.WriteString(w, lines.String())
@@ -39,7 +39,7 @@ var (
 
 // workflowCommand is one line, whatever the text holds: no text can become a command of
 // its own.
-func workflowCommand(name string, at repository, p model.Place, title, text string) string {
+func workflowCommand(name string, repo Repository, p model.Place, title, text string) string {
 	var properties []string
 	add := func(key, value string) {
 		if value != "" && value != "0" {
@@ -47,7 +47,7 @@ func workflowCommand(name string, at repository, p model.Place, title, text stri
 		}
 	}
 	if p.File != "" {
-		file, _ := at.path(p.File)
+		file, _ := repo.path(p.File)
 		add("file", file)
 		add("line", strconv.Itoa(p.Line))
 		add("endLine", strconv.Itoa(p.EndLine))

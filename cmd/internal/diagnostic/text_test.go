@@ -1,4 +1,4 @@
-package main
+package diagnostic
 
 import (
 	"bytes"
@@ -65,7 +65,7 @@ func TestPrintError(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			var out bytes.Buffer
-			printError(terminal.Screen{Writer: &out}, test.err)
+			PrintError(terminal.Screen{Writer: &out}, test.err)
 			if diff := cmp.Diff(test.want, out.String()); diff != "" {
 				t.Errorf("(-want +got): %s\n%s", test.reason, diff)
 			}
@@ -76,7 +76,7 @@ func TestPrintError(t *testing.T) {
 func TestScreen(t *testing.T) {
 	var out bytes.Buffer
 	narrow := terminal.Screen{Writer: &out, Colour: true, Width: 30}
-	printError(narrow, &model.Error{
+	PrintError(narrow, &model.Error{
 		Message: "the value is not one that this field takes", Line: 1, Col: 41, Source: "abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyz",
 		AlsoFailed: []*model.Error{{Message: "more"}},
 	})
