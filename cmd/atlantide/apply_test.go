@@ -13,14 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
-	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/engine/state/sqlite"
 )
@@ -374,30 +369,6 @@ func TestToldAfterAnInterrupt(t *testing.T) {
 		if got := runs.interrupted(c.err).Error(); got != c.want {
 			t.Errorf("%q, want %q: %s", got, c.want, c.reason)
 		}
-	}
-}
-
-// On a terminal a run says how far it is, and leaves nothing of that behind.
-func TestProgress(t *testing.T) {
-	var told bytes.Buffer
-	b := newProgress(terminal.Screen{Writer: &told, Width: 30}, &plan.Plan{Changes: []plan.Change{{NodeID: "s:t.T:a", Action: plan.Create}, {NodeID: "s:t.T:b", Action: plan.Noop}}})
-	for _, e := range []apply.Event{
-		{Phase: "run_start"}, {Phase: "node_start", NodeID: "s:t.T:a"},
-		{Phase: apply.EventProgress, NodeID: "s:t.T:a", Detail: map[string]any{"message": "booting"}}, {Phase: "node_finish", NodeID: "s:t.T:a"},
-		{Phase: "node_start", NodeID: "s:t.T:" + strings.Repeat("long", 20)}, {Phase: "rollback_start"}, {Phase: "rollback_node", NodeID: "s:t.T:a"}, {Phase: "run_finish"},
-	} {
-		b.tell(e)
-	}
-	lines := strings.Split(told.String(), "\r\x1b[K")
-	want := []string{"", "0/1 done, 1 at work: t.T:a", "0/1 done, t.T:a: booting", "1/1 done", "1/1 done, 1 at work: t.T:lon…", "0 rolled back, 1 at work: t.…", "1 rolled back, 1 at work: t.…", ""}
-	if diff := cmp.Diff(want, lines); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
-	}
-	told.Reset()
-	b = newProgress(terminal.Screen{Writer: &told}, &plan.Plan{})
-	b.tell(apply.Event{Phase: "node_start", NodeID: "s:t.T:a"})
-	if told.Len() > 0 {
-		t.Errorf("%q is written where nobody looks", told.String())
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/outfile"
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
@@ -73,12 +74,12 @@ type artifactFile struct {
 
 // build writes the artifact of a config. Nothing is written unless all of it can be.
 func (w *workspace) build(e *evaluated, to string) (*artifactFile, error) {
-	file, err := output(w.Project, "the artifact", to, e.Config)
+	file, err := outfile.New(w.Project, "the artifact", to, e.Config)
 	if err != nil {
 		return nil, err
 	}
-	if file.link && to == defaultArtifact {
-		return nil, file.cannotWrite(errors.New("it is a link, which whoever wrote the project may have put where it is written by default; name what it leads to with -o"))
+	if file.IsLink && to == defaultArtifact {
+		return nil, file.WriteError(errors.New("it is a link, which whoever wrote the project may have put where it is written by default; name what it leads to with -o"))
 	}
 	pins, err := engine.ComponentPins(w.tree)
 	if err != nil {
@@ -88,7 +89,7 @@ func (w *workspace) build(e *evaluated, to string) (*artifactFile, error) {
 	if err != nil {
 		return nil, w.Renamed(err, e.Config)
 	}
-	if err := file.save(data); err != nil {
+	if err := file.Write(data); err != nil {
 		return nil, err
 	}
 	return newArtifactFile(to, data, ir.NewArtifact(e.Compilation, pins)), nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/outfile"
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
@@ -121,11 +122,11 @@ func deliverGraph(con *terminal.Console, w *workspace, e *evaluated, text []byte
 		_, err := con.Out.Write(text)
 		return err
 	}
-	file, err := output(w.Project, "the graph", to, e.Config)
+	file, err := outfile.New(w.Project, "the graph", to, e.Config)
 	if err != nil {
 		return err
 	}
-	if err := file.save(text); err != nil {
+	if err := file.Write(text); err != nil {
 		return err
 	}
 	return con.Out.Success("wrote", fmt.Sprintf("%s — %d nodes", safetext.Name(to), len(e.Document.Nodes)))

@@ -11,6 +11,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/progress"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
@@ -77,9 +78,15 @@ func (m *runMonitor) configure(e *engine.Engine, p *project.Project, settings pr
 
 // watch shows how far the runs of an engine are, beside what is logged of them.
 func (m *runMonitor) watch(e *engine.Engine, p *plan.Plan) {
-	b := newProgress(m.Err, p)
+	pending := 0
+	for i := range p.Changes {
+		if p.Changes[i].Pending() {
+			pending++
+		}
+	}
+	line := progress.New(m.Err, pending)
 	e.Events = func(event apply.Event) {
-		b.tell(event)
+		line.Handle(event)
 		m.runEvent(event)
 	}
 }

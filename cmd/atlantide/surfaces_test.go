@@ -10,6 +10,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/progress"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/graph"
@@ -135,11 +136,11 @@ func checkRenderers(t *testing.T, name, other string) {
 	out.WriteString(r.trouble(terminal.Screen{}) + r.outputs() + r.summary(nil))
 	seen(t, "what a run and an error print", out.String())
 	var drawn bytes.Buffer
-	b := newProgress(terminal.Screen{Writer: &drawn, Width: 30}, &plan.Plan{})
-	b.tell(apply.Event{Phase: "node_start", NodeID: "s:" + name})
+	b := progress.New(terminal.Screen{Writer: &drawn, Width: 30}, 0)
+	b.Handle(apply.Event{Phase: "node_start", NodeID: "s:" + name})
 	seen(t, "progress", strings.TrimPrefix(drawn.String(), "\r\x1b[K"))
 	drawn.Reset()
-	b.tell(apply.Event{Phase: apply.EventProgress, Detail: map[string]any{"message": other}})
+	b.Handle(apply.Event{Phase: apply.EventProgress, Detail: map[string]any{"message": other}})
 	seen(t, "progress of a call", strings.TrimPrefix(drawn.String(), "\r\x1b[K"))
 	checkDocument(t, strings.ToValidUTF8(name, "?"), strings.ToValidUTF8(other, "?"))
 }
