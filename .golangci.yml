@@ -369,6 +369,15 @@ linters:
           files: ["**/cmd/atlantide/**"]
           deny:
             - {pkg: github.com/atlantide-org/atlantide-operator/controllers, desc: "the command line runs without a cluster"}
+        shared-by-commands:
+          list-mode: lax
+          files: ["**/cmd/internal/**"]
+          deny:
+            - {pkg: github.com/atlantide-org/atlantide-operator, desc: "against the arrows, see docs/design/architecture.md"}
+            - {pkg: github.com/spf13, desc: "flags belong to package main"}
+          allow:
+            - github.com/atlantide-org/atlantide-operator/cmd/internal
+            - github.com/atlantide-org/atlantide-operator/engine
         project-file:
           list-mode: lax
           files: ["**/cmd/atlantide/internal/project/**"]

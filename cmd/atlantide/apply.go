@@ -12,6 +12,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
@@ -165,8 +166,8 @@ func (c *applyCommand) applyIn(ctx context.Context, w *workspace, e *evaluated) 
 	if err != nil {
 		return err
 	}
-	if p.refused == nil {
-		p.refused = p.Unsupported()
+	if p.Refused == nil {
+		p.Refused = p.Unsupported()
 	}
 	if done, err := c.beforeRun(ctx, p); done || err != nil {
 		return err
@@ -193,9 +194,9 @@ func (c *applyCommand) applied(cmd *cobra.Command, args []string) (*workspace, *
 
 // beforeRun shows the plan and reports whether that is all there is to do.
 func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, err error) {
-	nothing := p.refused == nil && !p.Runs()
+	nothing := p.Refused == nil && !p.Runs()
 	var drifted error
-	if p.refused == nil {
+	if p.Refused == nil {
 		drifted = p.expected(c.run.expect, "atlantide plan")
 	}
 	if c.format.json {
@@ -203,9 +204,8 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 			return false, drifted
 		}
 		// A deploy reports also that there was nothing to do.
-		if p.refused != nil || c.dryRun || nothing && !c.deploys {
-			applied := false
-			if err := printPlanDocument(c.Console, p, c.view.values, planDocument{DryRun: &c.dryRun, Applied: &applied}); err != nil {
+		if p.Refused != nil || c.dryRun || nothing && !c.deploys {
+			if err := c.printNotApplied(p); err != nil {
 				return false, err
 			}
 			return true, p.exit(c.detailed)
@@ -213,15 +213,13 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 		if nothing {
 			return false, nil
 		}
-		diagnostic.PrintWarnings(c.Err, p.evaluated.Warnings...)
+		diagnostic.PrintWarnings(c.Err, p.Diagnostics...)
 		return false, c.run.canAsk(c.Console, true)
 	}
-	if err := printPlanText(c.Console, p, &c.view); err != nil {
+	if err := printPlan(c.Console, p, &c.view, false); err != nil {
 		return false, err
 	}
 	switch {
-	case p.refused != nil:
-		return false, p.refused
 	case drifted != nil:
 		return false, drifted
 	case c.dryRun:
@@ -266,22 +264,25 @@ func (p *planned) expected(digest, look string) error {
 // nothingLeft is what is told when somebody else did meanwhile what was planned.
 func (c *applyCommand) nothingLeft(p *planned) error {
 	if c.format.json {
-		applied := false
-		return printPlanDocument(c.Console, p, c.view.values, planDocument{DryRun: &c.dryRun, Applied: &applied})
+		return c.printNotApplied(p)
 	}
 	_, err := fmt.Fprintln(c.Out, "nothing to apply")
 	return err
 }
 
+func (c *applyCommand) printNotApplied(p *planned) error {
+	return printPlanJSON(c.Console, p, report.PlanJSONOptions{Values: c.view.values, NotApplied: true, DryRun: c.dryRun})
+}
+
 // execute runs the plan that was shown.
 func (c *applyCommand) execute(ctx context.Context, w *workspace, at *target, p *planned) error {
 	request := engine.ApplyRequest{
-		Compilation: p.evaluated.Compilation, Place: at.WithSecrets(p.session), Owner: at.owner(), Access: ambientAccess,
+		Compilation: p.source.Compilation, Place: at.WithSecrets(p.session), Owner: at.owner(), Access: ambientAccess,
 		OnFailure: c.options.onFailure, Targets: c.options.targets, Replace: c.options.replace,
 		Report: c.deploys, Plan: p.Plan, Expect: c.run.expect,
 	}
 	if request.Expect == "" && !c.allowDrift {
-		digest, err := p.digest()
+		digest, err := p.Digest()
 		if err != nil {
 			return err
 		}
@@ -292,10 +293,10 @@ func (c *applyCommand) execute(ctx context.Context, w *workspace, at *target, p 
 	started := time.Now()
 	result, err := w.engine.Apply(ctx, request)
 	if err != nil {
-		err = w.Renamed(c.run.moved(err), p.Config)
+		err = w.Renamed(c.run.moved(err), p.source.Config)
 	}
 	if err == nil && result.Report == nil {
 		return c.nothingLeft(p)
 	}
-	return c.runs.printRun(ctx, &ran{Report: result.Report, label: p.label, shown: p, took: time.Since(started)}, c.format.json, err)
+	return c.runs.printRun(ctx, &report.Run{Report: result.Report, Preview: &p.Preview, Took: time.Since(started)}, c.format.json, err)
 }

@@ -1,27 +1,18 @@
 package main
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
-	"fmt"
-	"maps"
 
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/outfile"
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
-	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
-
-// shownHash is how many digits of a hash people are shown.
-const shownHash = 12
 
 // defaultArtifact is what build writes unless it is told another name.
 const defaultArtifact = "out.atlas"
@@ -64,16 +55,8 @@ func newBuild(a *app) *cobra.Command {
 	return cmd
 }
 
-// artifactFile is an artifact as it lies in a file.
-type artifactFile struct {
-	name     string // as it was given
-	checksum string // hex SHA-256 of the file
-	bytes    int
-	*ir.Artifact
-}
-
 // build writes the artifact of a config. Nothing is written unless all of it can be.
-func (w *workspace) build(e *evaluated, to string) (*artifactFile, error) {
+func (w *workspace) build(e *evaluated, to string) (*report.ArtifactFile, error) {
 	file, err := outfile.New(w.Project, "the artifact", to, e.Config)
 	if err != nil {
 		return nil, err
@@ -92,75 +75,14 @@ func (w *workspace) build(e *evaluated, to string) (*artifactFile, error) {
 	if err := file.Write(data); err != nil {
 		return nil, err
 	}
-	return newArtifactFile(to, data, ir.NewArtifact(e.Compilation, pins)), nil
+	return report.NewArtifactFile(to, data, ir.NewArtifact(e.Compilation, pins)), nil
 }
 
-func newArtifactFile(name string, data []byte, a *ir.Artifact) *artifactFile {
-	sum := sha256.Sum256(data)
-	return &artifactFile{name: name, checksum: hex.EncodeToString(sum[:]), bytes: len(data), Artifact: a}
-}
-
-func printBuilt(con *terminal.Console, asJSON bool, e *evaluated, built *artifactFile) error {
+func printBuilt(con *terminal.Console, asJSON bool, e *evaluated, built *report.ArtifactFile) error {
 	if asJSON {
 		diagnostic.PrintWarnings(con.Err, e.Warnings...)
-		document := built.document()
-		document.Config = e.Config
-		document.Diagnostics = jsondoc.Diagnostics(e.Warnings)
-		return jsondoc.Print(con.Out, document)
+		return built.PrintJSON(con.Out, e.Config, e.Warnings)
 	}
 	diagnostic.PrintWarnings(con.Out, e.Warnings...)
-	return con.Out.Success("built", built.summary())
-}
-
-// summary is the line of a built artifact (cli.md 15).
-func (f *artifactFile) summary() string {
-	text := fmt.Sprintf("%s — %d nodes, hash %s…, pins %s", safetext.Name(f.name), len(f.Document.Nodes), f.Hash[:shownHash], pinsText(f.Pins, 0))
-	if len(f.ComponentPins) > 0 {
-		text += ", components " + pinsText(f.ComponentPins, shownHash)
-	}
-	return text
-}
-
-// pinsText writes pins as a config would, each cut to so many characters, 0 = whole.
-func pinsText(pins map[string]string, cut int) string {
-	shown := make(map[string]any, len(pins))
-	for name, pin := range pins {
-		if cut > 0 && len(pin) > cut {
-			pin = pin[:cut] + "…"
-		}
-		shown[name] = pin
-	}
-	return model.Repr(shown)
-}
-
-// artifactDocument is what build and verify print as JSON.
-type artifactDocument struct {
-	SchemaVersion int                  `json:"schema_version"`
-	OK            bool                 `json:"ok"`
-	Artifact      string               `json:"artifact"`
-	Config        string               `json:"config,omitempty"` // of build
-	Nodes         int                  `json:"nodes"`
-	IRHash        string               `json:"ir_hash"`
-	SHA256        string               `json:"sha256"`
-	Bytes         int                  `json:"bytes"`
-	ProviderPins  map[string]string    `json:"provider_pins"`
-	ComponentPins map[string]string    `json:"component_pins"`
-	Envs          envsOfRun            `json:"envs"`
-	Diagnostics   []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
-}
-
-func (f *artifactFile) document() artifactDocument {
-	return artifactDocument{
-		SchemaVersion: jsondoc.SchemaVersion, OK: true, Artifact: f.name,
-		Nodes: len(f.Document.Nodes), IRHash: f.Hash, SHA256: f.checksum, Bytes: f.bytes,
-		ProviderPins: present(f.Pins), ComponentPins: present(f.ComponentPins),
-		Envs: newEnvsOfRun(f.EnvsDeclared, f.EnvsSelected),
-	}
-}
-
-// present is {} where there is nothing.
-func present(pins map[string]string) map[string]string {
-	out := map[string]string{}
-	maps.Copy(out, pins)
-	return out
+	return con.Out.Success("built", built.Summary())
 }

@@ -8,11 +8,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
-	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
 // destroyCommand deletes from state alone.
@@ -102,19 +102,8 @@ func (c *destroyCommand) destruction(ctx context.Context, w *workspace, at *targ
 	if found == nil {
 		return nil, refused
 	}
-	p := &planned{Plan: found, session: known, label: at.Label, refused: refused}
-	text := found.TextWith(plan.TextOptions{Paint: painter(c.Out)})
-	if len(c.targets)+len(c.envs) > 0 {
-		text = fmt.Sprintf("%d of %d recorded resource(s)\n", found.Summary().Delete, len(found.Changes)) + text
-	}
-	digest, err := p.digest()
-	if err != nil {
-		return nil, err
-	}
-	if digest != "" {
-		text += "\ndigest: " + digest + "\n"
-	}
-	if _, err := fmt.Fprint(c.Out, text); err != nil {
+	p := &planned{Preview: report.Preview{Plan: found, State: at.Label, Refused: refused}, session: known}
+	if err := p.PrintDestroy(c.Out, len(c.targets)+len(c.envs) > 0); err != nil {
 		return nil, err
 	}
 	if refused != nil {
@@ -125,7 +114,7 @@ func (c *destroyCommand) destruction(ctx context.Context, w *workspace, at *targ
 }
 
 func (c *destroyCommand) runDestruction(ctx context.Context, w *workspace, at *target, p *planned) error {
-	digest, err := p.digest()
+	digest, err := p.Digest()
 	if err != nil {
 		return err
 	}
@@ -138,7 +127,7 @@ func (c *destroyCommand) runDestruction(ctx context.Context, w *workspace, at *t
 	if err != nil {
 		err = c.run.moved(err)
 	}
-	r := &ran{label: p.label, took: time.Since(started), destroys: true}
+	r := &report.Run{Preview: &p.Preview, Took: time.Since(started), Destroy: true}
 	if result != nil {
 		r.Report = result.Report
 	}

@@ -113,7 +113,7 @@ func planMarks(ctx context.Context, a *app, w *workspace, e *evaluated, place *s
 	if err != nil {
 		return nil, err
 	}
-	return engine.Marks(p.Plan), p.refused
+	return engine.Marks(p.Plan), p.Refused
 }
 
 // deliverGraph prints a text, or puts it into the file that was asked for.

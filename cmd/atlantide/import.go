@@ -1,24 +1,17 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/engine"
-	"github.com/atlantide-org/atlantide-operator/engine/apply"
-	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
-	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
 // importCommand takes resources that exist into the state.
@@ -117,36 +110,22 @@ func (c *importCommand) importInto(ctx context.Context, w *workspace, e *evaluat
 		return c.listImportable(ctx, w, at, e, request)
 	}
 	c.runs.writes = !c.dryRun
-	report, failed := w.engine.Import(ctx, request)
-	if report == nil {
+	result, failed := w.engine.Import(ctx, request)
+	if result == nil {
 		return w.Renamed(failed, e.Config)
 	}
-	i := &imported{ImportReport: report, label: at.Label, document: e.Document, dryRun: c.dryRun, verbose: c.verbose}
+	i := &report.Import{ImportReport: result, State: at.Label, Document: e.Document, DryRun: c.dryRun, Verbose: c.verbose}
 	if c.format.json {
-		return printImport(ctx, c.Console, i, e.Warnings, failed)
+		failed = cmp.Or(failed, i.Err())
+		return cmp.Or(i.PrintJSON(c.Out, e.Warnings, failed), alreadyPrinted(ctx, failed))
 	}
-	if _, err := fmt.Fprint(c.Out, i.text(c.Out)); err != nil {
+	if _, err := fmt.Fprint(c.Out, i.Text(c.Out)); err != nil {
 		return err
 	}
-	if failed == nil && report.Refused > 0 {
+	if failed == nil && result.Refused > 0 {
 		return silentError(exitError)
 	}
 	return failed
-}
-
-// importableDocument is what import prints as JSON without a resource.
-type importableDocument struct {
-	SchemaVersion int                  `json:"schema_version"`
-	OK            bool                 `json:"ok"`
-	Importable    []importableBody     `json:"importable"`
-	State         string               `json:"state"`
-	Diagnostics   []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
-}
-
-type importableBody struct {
-	NodeID        string  `json:"node_id"`
-	Type          string  `json:"type"`
-	IdentityField *string `json:"identity_field"`
 }
 
 // listImportable tells what could be imported.
@@ -157,150 +136,7 @@ func (c *importCommand) listImportable(ctx context.Context, w *workspace, at *ta
 	}
 	nodes := w.engine.Importable(request, snapshot)
 	if c.format.json {
-		document := importableDocument{SchemaVersion: jsondoc.SchemaVersion, OK: true, Importable: []importableBody{}, State: at.Label, Diagnostics: jsondoc.Diagnostics(e.Warnings)}
-		for _, n := range nodes {
-			document.Importable = append(document.Importable, importableBody{n.NodeID, n.Type, n.IdentityField})
-		}
-		return jsondoc.Print(c.Out, document)
+		return report.PrintImportableJSON(c.Out, nodes, at.Label, e.Warnings)
 	}
-	if len(nodes) == 0 {
-		_, err := fmt.Fprintln(c.Out, c.Out.Styled(terminal.Faint, "the state records every resource that the config declares; there is nothing to import"))
-		return err
-	}
-	var text strings.Builder
-	for _, n := range nodes {
-		text.WriteString("  " + safetext.Name(n.NodeID))
-		if n.IdentityField != nil {
-			text.WriteString("  (by its " + safetext.Name(*n.IdentityField) + ")")
-		}
-		text.WriteByte('\n')
-	}
-	fmt.Fprintf(&text, "\n%d to import\n", len(nodes))
-	_, err = fmt.Fprint(c.Out, text.String())
-	return err
-}
-
-// imported is what an import did, and how it is told.
-type imported struct {
-	*apply.ImportReport
-
-	label           string // of the state
-	document        *ir.Document
-	dryRun, verbose bool
-}
-
-// answers are how the statuses of an import are told.
-var answers = map[string]struct {
-	sign, text string
-	part       plan.Part
-	read       bool // the resource was found and compared
-	refused    bool
-}{
-	apply.Imported:       {sign: "+", text: "imported", part: plan.PartCreate, read: true},
-	apply.WouldImport:    {sign: "+", text: "would import", part: plan.PartCreate, read: true},
-	apply.AlreadyTracked: {sign: "=", text: "tracked", part: plan.PartNoop},
-	apply.ImportDrifted:  {sign: "!", text: "drifted", part: plan.PartUpdate, read: true, refused: true},
-	apply.NotFound:       {sign: "x", text: "not found", part: plan.PartDelete, refused: true},
-	apply.Blocked:        {sign: "x", text: "blocked", part: plan.PartDelete, refused: true},
-}
-
-// text tells the answers in the order of the work, and ends with how many there are of
-// each outcome (cli.md 7).
-func (i *imported) text(s terminal.Screen) string {
-	width, verb := len(answers[apply.NotFound].text), "Imported: "
-	if i.dryRun {
-		width, verb = len(answers[apply.WouldImport].text), "Would import: "
-	}
-	var text strings.Builder
-	adopted := 0
-	for k := range i.Nodes {
-		n := &i.Nodes[k]
-		answer := answers[n.Status]
-		if answer.read && !answer.refused {
-			adopted++
-		}
-		text.WriteString("  " + paint(s, answer.part, fmt.Sprintf("%s %-*s  %s", answer.sign, width, answer.text, safetext.Name(n.NodeID))))
-		if n.ExternalID != nil && n.IdentityField != nil {
-			text.WriteString("  " + safetext.Name(*n.IdentityField+"="+*n.ExternalID))
-		}
-		text.WriteString(i.about(n) + "\n")
-		for _, field := range slices.Sorted(maps.Keys(n.Drift)) {
-			text.WriteString(differing(field, n.Drift[field].Config, n.Drift[field].Live))
-		}
-		if n.Detail != "" {
-			text.WriteString("      " + terminal.Multiline(n.Detail) + "\n")
-		}
-		if i.verbose {
-			text.WriteString(named("recorded", n.Recorded) + named("not checked", n.Unobserved))
-		}
-	}
-	fmt.Fprintf(&text, "\n%s%d adopted, %d refused\n", verb, adopted, i.Refused)
-	return text.String()
-}
-
-// about says how much of a resource its read covered.
-func (i *imported) about(n *apply.ImportedNode) string {
-	declared := i.document.Node(n.NodeID)
-	if declared == nil || !answers[n.Status].read {
-		return ""
-	}
-	return covered(len(declared.Properties)-len(n.Unobserved), len(n.Unobserved))
-}
-
-// importDocument is what import prints as JSON (cli.md 8), also where it failed.
-type importDocument struct {
-	SchemaVersion int            `json:"schema_version"`
-	OK            bool           `json:"ok"`
-	Error         *jsondoc.Error `json:"error,omitempty"`
-	apply.ImportReport
-	State       string               `json:"state"`
-	Diagnostics []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
-}
-
-// printImport prints the document; failed is what ended the import before its end.
-func printImport(ctx context.Context, con *terminal.Console, i *imported, warnings []model.Diagnostic, failed error) error {
-	document := importDocument{
-		SchemaVersion: jsondoc.SchemaVersion, OK: true, ImportReport: *i.ImportReport, State: i.label, Diagnostics: jsondoc.Diagnostics(warnings),
-	}
-	document.Nodes = slices.Clone(i.Nodes)
-	for k := range document.Nodes {
-		drift := make(map[string]apply.ImportDrift, len(i.Nodes[k].Drift))
-		for field, values := range i.Nodes[k].Drift {
-			declared, live, err := encodedPair(values.Config, values.Live)
-			if err != nil {
-				return err
-			}
-			drift[field] = apply.ImportDrift{Config: declared, Live: live}
-		}
-		document.Nodes[k].Drift = drift
-	}
-	if failed == nil {
-		failed = i.refusal()
-	}
-	if failed != nil {
-		body := jsondoc.NewFailure(failed)
-		document.OK, document.Error = false, &body.Error
-		document.Diagnostics = append(body.Diagnostics, document.Diagnostics...)
-	}
-	if err := jsondoc.Print(con.Out, document); err != nil {
-		return err
-	}
-	if failed != nil {
-		return failing(ctx)
-	}
-	return nil
-}
-
-// refusal is the error of an import that was refused in part; nil of any other.
-func (i *imported) refusal() error {
-	if i.Refused == 0 {
-		return nil
-	}
-	err := model.Errorf(model.AtlantideError, model.ClassUser, "%d of %d resource(s) could not be imported; each says why", i.Refused, len(i.Nodes))
-	for k := range i.Nodes {
-		if n := &i.Nodes[k]; answers[n.Status].refused {
-			err.Nodes = append(err.Nodes, n.NodeID)
-		}
-	}
-	return err
+	return report.PrintImportable(c.Out, nodes)
 }

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -12,6 +14,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/progress"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
@@ -104,4 +107,16 @@ func (m *runMonitor) runEvent(e apply.Event) {
 		fields = append(fields, zap.Any(key, secrets.Redact(e.Detail[key])))
 	}
 	m.log.Named("run").Info(e.Phase, fields...)
+}
+
+// printRun prints the result of a run, whose error is failed, and returns the command's error.
+func (m *runMonitor) printRun(ctx context.Context, r *report.Run, asJSON bool, failed error) error {
+	if !asJSON {
+		_, err := fmt.Fprint(m.Out, r.Text(m.Out, failed))
+		return cmp.Or(err, failed)
+	}
+	if failed != nil && ctx.Err() != nil {
+		failed = m.interrupted(failed)
+	}
+	return cmp.Or(r.PrintJSON(m.Out, failed), alreadyPrinted(ctx, failed))
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,10 +11,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -58,7 +56,7 @@ func newOutput(a *app) *cobra.Command {
 	c.place.register(cmd)
 	flags.Var(needed{&c.stack}, "stack", "only outputs of the stack `NAME`")
 	flags.BoolVarP(&c.reveal, "reveal", "r", false, "print sensitive values as plain text")
-	c.format.register(cmd, slices.Concat([]string{formatText, formatJSON}, variableFormats)...)
+	c.format.register(cmd, formatText, formatJSON, report.FormatShell, report.FormatDotenv, report.FormatGitHub)
 	return cmd
 }
 
@@ -104,9 +102,9 @@ func (c *outputCommand) output(ctx context.Context, flags *pflag.FlagSet, args [
 	case formatText:
 		return c.printOutputs(recorded, snapshot.Outputs)
 	case formatJSON:
-		return c.printOutputDocument(recorded, at.Label)
+		return report.PrintOutputsJSON(c.Out, recorded, at.Label, c.name != "")
 	}
-	text, err := assignments(format, recorded)
+	text, err := report.Variables(format, recorded)
 	if err != nil {
 		return err
 	}
@@ -168,31 +166,24 @@ func stackOfOutput(key string) string { return key[:max(0, strings.LastIndexByte
 
 func nameOfOutput(key string) string { return key[strings.LastIndexByte(key, ':')+1:] }
 
-// recordedOutput is an output as it is shown.
-type recordedOutput struct {
-	key    string
-	value  any
-	hidden bool // it is sensitive, and was not to be revealed
-}
-
 // values opens what is to be shown. Keys are looked for only where something is sealed.
-func (c *outputCommand) values(p *project.Project, at *target, outputs map[string]state.Output, keys []string) ([]recordedOutput, error) {
-	shown := make([]recordedOutput, len(keys))
+func (c *outputCommand) values(p *project.Project, at *target, outputs map[string]state.Output, keys []string) ([]report.Output, error) {
+	shown := make([]report.Output, len(keys))
 	for i, key := range keys {
 		out := outputs[key]
 		locked := model.HoldsSealed(out.Value)
-		shown[i] = recordedOutput{key: key, value: out.Value, hidden: (out.Sensitive || locked) && !c.reveal}
+		shown[i] = report.Output{Key: key, Value: out.Value, Hidden: (out.Sensitive || locked) && !c.reveal}
 		switch {
-		case shown[i].hidden && c.name != "":
+		case shown[i].Hidden && c.name != "":
 			return nil, model.Errorf(model.SecretsError, model.ClassUser, "the output '%s' is sensitive; it is printed only with --reveal", sourcetree.Shown(key))
-		case shown[i].hidden:
-			shown[i].value = sensitive
+		case shown[i].Hidden:
+			shown[i].Value = report.Sensitive
 		case locked:
 			known, err := session(p, at.given)
 			if err != nil {
 				return nil, err
 			}
-			if shown[i].value, err = known.Unseal(out.Value, key, ""); err != nil {
+			if shown[i].Value, err = known.Unseal(out.Value, key, ""); err != nil {
 				return nil, model.Errorf(model.SecretsError, model.ClassUser, "the output '%s' cannot be revealed: %w", sourcetree.Shown(key), err)
 			}
 		}
@@ -202,9 +193,9 @@ func (c *outputCommand) values(p *project.Project, at *target, outputs map[strin
 
 // printOutputs prints all of a list, or the bare value of the one that was asked for: what
 // reads it gets it as it is.
-func (c *outputCommand) printOutputs(recorded []recordedOutput, all map[string]state.Output) error {
+func (c *outputCommand) printOutputs(recorded []report.Output, all map[string]state.Output) error {
 	if c.name != "" {
-		text, err := bare(recorded[0].value)
+		text, err := recorded[0].Bare()
 		if err == nil {
 			_, err = fmt.Fprintln(c.Out, c.Out.Raw(text))
 		}
@@ -218,56 +209,5 @@ func (c *outputCommand) printOutputs(recorded []recordedOutput, all map[string]s
 		_, err := fmt.Fprintln(c.Out, c.Out.Styled(terminal.Faint, text))
 		return err
 	}
-	var text strings.Builder
-	for _, out := range recorded {
-		value := sensitive
-		if !out.hidden {
-			value = safetext.Line(model.Repr(out.value))
-		}
-		text.WriteString(safetext.Name(out.key) + " = " + value + "\n")
-	}
-	_, err := fmt.Fprint(c.Out, text.String())
-	return err
-}
-
-// bare is a value for other programs: a text as it is, anything else as JSON.
-func bare(v any) (string, error) {
-	if text, ok := v.(string); ok {
-		return text, nil
-	}
-	data, err := encoded(v)
-	return string(data), err
-}
-
-// outputsDocument is what output prints as JSON without a name (cli.md 8).
-type outputsDocument struct {
-	SchemaVersion int                        `json:"schema_version"`
-	OK            bool                       `json:"ok"`
-	Outputs       map[string]json.RawMessage `json:"outputs"`
-	State         string                     `json:"state"`
-}
-
-// outputDocument is what it prints with one.
-type outputDocument struct {
-	SchemaVersion int             `json:"schema_version"`
-	OK            bool            `json:"ok"`
-	Name          string          `json:"name"`
-	Value         json.RawMessage `json:"value"`
-	State         string          `json:"state"`
-}
-
-func (c *outputCommand) printOutputDocument(recorded []recordedOutput, label string) error {
-	values := make(map[string]json.RawMessage, len(recorded))
-	for _, out := range recorded {
-		data, err := encoded(out.value)
-		if err != nil {
-			return err
-		}
-		values[out.key] = data
-	}
-	if c.name != "" {
-		key := recorded[0].key
-		return jsondoc.Print(c.Out, outputDocument{SchemaVersion: jsondoc.SchemaVersion, OK: true, Name: key, Value: values[key], State: label})
-	}
-	return jsondoc.Print(c.Out, outputsDocument{SchemaVersion: jsondoc.SchemaVersion, OK: true, Outputs: values, State: label})
+	return report.PrintOutputs(c.Out, recorded)
 }

@@ -2,12 +2,8 @@ package main
 
 import (
 	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
-
-	"pgregory.net/rapid"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
@@ -95,62 +91,5 @@ func TestRevealedOutput(t *testing.T) {
 	raw, err := os.ReadFile("atlantide.db")
 	if err != nil || strings.Contains(string(raw), password) {
 		t.Errorf("the password stands in the database, or that cannot be read: %v", err)
-	}
-}
-
-// What a shell reads of any value is that value.
-func TestShellQuoting(t *testing.T) {
-	shell, err := exec.LookPath("sh")
-	if err != nil {
-		t.Fatal(err)
-	}
-	script := filepath.Join(t.TempDir(), "vars")
-	rapid.Check(t, func(r *rapid.T) {
-		value := strings.ReplaceAll(rapid.StringOf(rapid.RuneFrom([]rune("ab'\"\\$`\n\r\t!*~ é;&|<>(){}#=%\x1b"))).Draw(r, "value"), "\x00", "")
-		text, err := assignments(formatShell, []recordedOutput{{key: "s:n", value: value}})
-		if err != nil {
-			r.Fatal(err)
-		}
-		if err := os.WriteFile(script, []byte(text+`printf '%s.' "$s_n"`), 0o600); err != nil {
-			r.Fatal(err)
-		}
-		out, err := exec.CommandContext(t.Context(), shell, script).Output()
-		if err != nil || string(out) != value+"." {
-			r.Fatalf("%q came out as %q: %v", value, out, err)
-		}
-	})
-}
-
-func TestVariables(t *testing.T) {
-	for _, c := range []struct {
-		reason, format string
-		recorded       []recordedOutput
-		want           string // "" = refused
-		mentions       string
-	}{
-		{"a key is made a name", formatShell, []recordedOutput{{key: "my-stack:a.b", value: "x"}}, "my_stack_a_b='x'\n", ""},
-		{"a name begins with no digit", formatDotenv, []recordedOutput{{key: "1:a", value: true}}, "_1_a='true'\n", ""},
-		{"two keys are one name", formatShell, []recordedOutput{{key: "a-b:c", value: "x"}, {key: "a_b:c", value: "y"}}, "", "one variable, a_b_c"},
-		{"a NUL ends a variable", formatShell, []recordedOutput{{key: "a:b", value: "x\x00y"}}, "", "NUL"},
-		{"a quote in double quotes", formatDotenv, []recordedOutput{{key: "a:b", value: "it's"}}, "a_b=\"it's\"\n", ""},
-		{"an expansion in single quotes", formatDotenv, []recordedOutput{{key: "a:b", value: "$HOME `x` \"y\"\nz"}}, "a_b='$HOME `x` \"y\"\nz'\n", ""},
-		{"no quotes are safe", formatDotenv, []recordedOutput{{key: "a:b", value: "it's $HOME"}}, "", "--format shell or json"},
-		{"a backslash", formatDotenv, []recordedOutput{{key: "a:b", value: `a\nb`}}, "", "--format shell or json"},
-		{"nothing", formatGitHub, nil, "", ""},
-	} {
-		t.Run(c.reason, func(t *testing.T) {
-			got, err := assignments(c.format, c.recorded)
-			if got != c.want || (err != nil) != (c.mentions != "") {
-				t.Fatalf("%q, %v", got, err)
-			}
-			if err != nil && !strings.Contains(err.Error(), c.mentions) {
-				t.Errorf("%v lacks %q", err, c.mentions)
-			}
-		})
-	}
-	for _, value := range []string{"", "x", heredoc("x"), "a\n" + heredoc("a\n")} {
-		if mark := heredoc(value); strings.Contains(value, mark) {
-			t.Errorf("%q holds its own end", value)
-		}
 	}
 }

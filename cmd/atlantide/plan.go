@@ -1,8 +1,8 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -10,14 +10,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
-	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
 // planCommand shows what would be done.
@@ -202,7 +200,7 @@ func (w *workspace) plan(ctx context.Context, e *evaluated, o *planFlags, at *ta
 		Replace:     o.replace,
 		SkipSecrets: o.secrets == secretsSkip,
 	}
-	result := &planned{evaluated: e, label: at.Label}
+	result := &planned{Preview: report.Preview{State: at.Label, Diagnostics: e.Warnings}, source: e}
 	if !request.SkipSecrets {
 		if result.session, err = session(w.Project, at.given); err != nil {
 			return nil, err
@@ -221,14 +219,14 @@ func (w *workspace) plan(ctx context.Context, e *evaluated, o *planFlags, at *ta
 	}
 	if result.session != nil && keyed(snapshot) {
 		if err := opens(result.session, snapshot); err != nil {
-			result.Plan.Warnings = append(result.Plan.Warnings, "the install key does not open the state: "+err.Error())
+			result.Warnings = append(result.Warnings, "the install key does not open the state: "+err.Error())
 		}
 	}
-	if result.refused = err; err == nil {
-		result.refused = denied(result.Plan)
+	if result.Refused = err; err == nil {
+		result.Refused = denied(result.Plan)
 	}
-	if len(result.unconfirmed()) > 0 {
-		if result.holder, err = at.holder(ctx); err != nil {
+	if len(result.Unconfirmed()) > 0 {
+		if result.LockHolder, err = at.holder(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -273,15 +271,12 @@ func (v *planView) detail(s terminal.Screen) plan.Detail {
 	return plan.DetailShort
 }
 
-// planned is a plan and what it was made from.
+// planned is a plan together with what is needed to run it.
 type planned struct {
-	*evaluated
-	*plan.Plan
+	report.Preview
 
-	label   string           // of the state
-	holder  string           // of its lock, looked up where something is not confirmed; "" = nobody
-	session *secrets.Session // nil = no secret was looked up
-	refused error            // nil = it may be run
+	source  *evaluated       // nil for a destroy
+	session *secrets.Session // nil if secrets were skipped
 }
 
 // exit is how a plan that was shown, and not refused, ends the command (cli.md 9).
@@ -309,82 +304,17 @@ func denied(p *plan.Plan) error {
 	return err
 }
 
-// printPlan shows a plan; the error of one that is refused is the command's.
+// printPlan prints a plan, and returns an error if it is refused.
 func printPlan(con *terminal.Console, p *planned, view *planView, asJSON bool) error {
 	if asJSON {
-		return printPlanDocument(con, p, view.values, planDocument{})
+		return printPlanJSON(con, p, report.PlanJSONOptions{Values: view.values})
 	}
-	if err := printPlanText(con, p, view); err != nil {
+	return cmp.Or(p.Print(con.Out, plan.TextOptions{Detail: view.detail(con.Out), ShowUnchanged: view.showUnchanged}), p.Refused)
+}
+
+func printPlanJSON(con *terminal.Console, p *planned, options report.PlanJSONOptions) error {
+	if err := p.PrintJSON(con, options); err != nil || p.Refused == nil {
 		return err
 	}
-	return p.refused
-}
-
-// printPlanText shows a plan to people.
-func printPlanText(con *terminal.Console, p *planned, view *planView) error {
-	digest, err := p.digest()
-	if err != nil {
-		return err
-	}
-	diagnostic.PrintWarnings(con.Out, p.evaluated.Warnings...)
-	text := p.TextWith(plan.TextOptions{Detail: view.detail(con.Out), ShowUnchanged: view.showUnchanged, Paint: painter(con.Out)})
-	if digest != "" {
-		text += "\ndigest: " + digest + "\n"
-	}
-	if _, err = fmt.Fprint(con.Out, text); err != nil {
-		return err
-	}
-	if ids := p.unconfirmed(); len(ids) > 0 {
-		run := "an earlier run ended before it"
-		if p.holder != "" {
-			run = "the run '" + safetext.Name(p.holder) + "' holds the lock and has not yet"
-		}
-		con.Out.Note(fmt.Sprintf("%s confirmed %d resource(s), which may exist: %s", run, len(ids), model.Listed(ids, ", ")))
-	}
-	return nil
-}
-
-// unconfirmed are the nodes with something to do whose create was begun and not confirmed.
-func (p *planned) unconfirmed() (ids []string) {
-	for i := range p.Changes {
-		c := &p.Changes[i]
-		if row := p.Snapshot.Rows[c.NodeID]; row != nil && row.Status == state.StatusCreating && c.Pending() {
-			ids = append(ids, safetext.Name(c.NodeID))
-		}
-	}
-	return ids
-}
-
-// digest is what an approval of the plan names; "" for one that is not whole. One that a
-// policy denies is.
-func (p *planned) digest() (string, error) {
-	if p.SecretsSkipped || p.refused != nil && !model.IsKind(p.refused, model.PolicyViolationError) {
-		return "", nil
-	}
-	return p.ChangesetDigest()
-}
-
-// paint puts a part of a plan into its colour.
-func paint(s terminal.Screen, part plan.Part, text string) string {
-	switch part {
-	case plan.PartCreate:
-		return s.Styled(terminal.Added, text)
-	case plan.PartUpdate:
-		return s.Styled(terminal.Changed, text)
-	case plan.PartReplace, plan.PartDelete:
-		return s.Styled(terminal.Removed, text)
-	case plan.PartDenied:
-		return s.Styled(terminal.Bad, text)
-	case plan.PartWarning:
-		return s.Styled(terminal.Notice, text)
-	case plan.PartStack:
-		return s.Styled(terminal.Strong, text)
-	case plan.PartNoop:
-		return s.Styled(terminal.Faint, text)
-	}
-	return text
-}
-
-func painter(s terminal.Screen) func(plan.Part, string) string {
-	return func(part plan.Part, text string) string { return paint(s, part, text) }
+	return silentError(exitError)
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
@@ -284,7 +285,7 @@ func planAgainst(t *testing.T, was, is string, view planView, asJSON, detailed b
 		t.Fatal(refused)
 	}
 	view.values = asJSON
-	shown := &planned{evaluated: e, Plan: p, label: "atlantide.db", refused: refused}
+	shown := &planned{Preview: report.Preview{Plan: p, State: "atlantide.db", Refused: refused}, source: e}
 	if err = printPlan(a.Console, shown, &view, asJSON); err == nil {
 		err = shown.exit(detailed)
 	}
@@ -300,12 +301,9 @@ func planAgainst(t *testing.T, was, is string, view planView, asJSON, detailed b
 	return out.String(), errs.String(), code
 }
 
-// What a plan shows is coloured on a terminal, and its changes are told place by place.
+// On a terminal, changed values are shown in full by default.
 func TestPlanOnATerminal(t *testing.T) {
 	s := terminal.Screen{Writer: io.Discard, Colour: true, Width: 80}
-	if got := paint(s, plan.PartDelete, "- delete x"); got != "\x1b[31m- delete x\x1b[0m" {
-		t.Errorf("%q", got)
-	}
 	for _, c := range []struct {
 		view planView
 		on   terminal.Screen

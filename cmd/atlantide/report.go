@@ -141,3 +141,14 @@ func tellError(con *terminal.Console, format string, err error) error {
 	diagnostic.PrintError(con.Err, err)
 	return nil
 }
+
+// alreadyPrinted turns an error that a JSON document has reported into a bare exit code.
+func alreadyPrinted(ctx context.Context, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil:
+		return silentError(exitInterrupted)
+	}
+	return silentError(exitError)
+}

@@ -11,7 +11,6 @@ import (
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
 func newState(a *app) *cobra.Command {
@@ -89,13 +88,6 @@ func atLeastOne(name string) cobra.PositionalArgs {
 		}
 		return nil
 	}
-}
-
-// counted says what a snapshot holds.
-func counted(s *state.Snapshot) string { return countedAs(engine.CountState(s)) }
-
-func countedAs(n engine.StateCount) string {
-	return fmt.Sprintf("%d node(s) and %d output(s)", n.Nodes, n.Outputs)
 }
 
 // refuseNoJournal ends what only a state with a journal can do (RF-29, RF-30).

@@ -6,11 +6,10 @@ import (
 	"maps"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
@@ -52,14 +51,7 @@ func checkState(ctx context.Context, a *app, probe bool) error {
 	}
 	further = append(further, d.checkKey(ctx)...)
 	checks, ok := engine.CheckState(ctx, d.at.store, append(further, d.checkSecrets(ctx))...)
-	rows := make([][]string, len(checks))
-	for i, c := range checks {
-		rows[i] = []string{shownCheck(c.Status), c.Name, strings.Join(strings.Fields(c.Detail), " ")}
-	}
-	err = a.Out.Table([]string{"", "CHECK", "DETAIL"}, rows, func(i int, line string) string {
-		word := rows[i][0]
-		return a.Out.Styled(checkStyle(checks[i].Status), word) + line[len(word):]
-	})
+	err = report.PrintChecks(a.Out, checks)
 	if err == nil && !ok {
 		err = silentError(exitError)
 	}
@@ -143,23 +135,4 @@ func (d *stateDesk) checkSecrets(ctx context.Context) state.Check {
 	}
 	c := known.Check(ctx)
 	return state.Check{Name: c.Name, Status: c.Status, Detail: c.Detail}
-}
-
-func shownCheck(status string) string {
-	if status == state.CheckSkip {
-		return "--"
-	}
-	return status
-}
-
-func checkStyle(status string) terminal.Style {
-	switch status {
-	case state.CheckOK:
-		return terminal.Good
-	case state.CheckWarn:
-		return terminal.Notice
-	case state.CheckFail:
-		return terminal.Bad
-	}
-	return terminal.Faint
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -90,9 +91,9 @@ func (c *stateMigrateCommand) migrateState(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(c.Out, countedAs(shown.Source)+" to copy")
+	fmt.Fprintln(c.Out, report.StateSize(shown.Source)+" to copy")
 	if shown.Destination.Nodes > 0 {
-		fmt.Fprintln(c.Out, countedAs(shown.Destination)+" of the destination to be replaced; what they stand for is not destroyed")
+		fmt.Fprintln(c.Out, report.StateSize(shown.Destination)+" of the destination to be replaced; what they stand for is not destroyed")
 	}
 	if err := c.consent.ask(ctx, c.Console, "Copy the state?"); err != nil {
 		return err
@@ -105,7 +106,7 @@ func (c *stateMigrateCommand) migrateState(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := c.Out.Success("migrated", countedAs(copied)); err != nil {
+	if err := c.Out.Success("migrated", report.StateSize(copied)); err != nil {
 		return err
 	}
 	printStale(c.Console, m)

@@ -2,16 +2,12 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/engine"
-	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
-	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
 // stateMvCommand gives a node another id.
@@ -61,7 +57,7 @@ func (c *stateMvCommand) moveState(ctx context.Context, from, to string) error {
 	if err != nil {
 		return err
 	}
-	if err := printMove(c.Out, from, to, move); err != nil {
+	if err := report.PrintMove(c.Out, from, to, move); err != nil {
 		return err
 	}
 	if err := c.consent.ask(ctx, c.Console, "Move the node?"); err != nil {
@@ -79,24 +75,4 @@ func (c *stateMvCommand) moveState(ctx context.Context, from, to string) error {
 		return err
 	}
 	return c.Out.Success("moved", "1 node; declare it as "+safetext.Name(to)+" before the next apply")
-}
-
-func printMove(out terminal.Screen, from, to string, move *plan.Move) error {
-	var text strings.Builder
-	text.WriteString("  " + out.Styled(terminal.Changed, "~ move "+safetext.Name(from)+" → "+safetext.Name(to)) + "\n")
-	if len(move.Dependents) > 0 {
-		fmt.Fprintf(&text, "%d dependent node(s) follow: %s\n", len(move.Dependents), safetext.Name(model.Listed(move.Dependents, ", ")))
-	}
-	if _, err := fmt.Fprint(out, text.String()); err != nil {
-		return err
-	}
-	if move.LeftEnvironment != "" {
-		out.Warning("the node is no longer recorded as part of the environment " + safetext.Name(move.LeftEnvironment) +
-			"; apply the config that declares it next, or the deploy of an artifact for another environment plans to delete it")
-	}
-	if len(move.Stale) > 0 {
-		out.Warning("the state alone does not show these dependents to be up to date, so the next plan will change them; " +
-			"an alias in the config may avoid that: " + safetext.Name(model.Listed(move.Stale, ", ")))
-	}
-	return nil
 }

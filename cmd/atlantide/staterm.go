@@ -3,13 +3,11 @@ package main
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/engine"
-	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
 // stateRmCommand forgets nodes.
@@ -59,12 +57,7 @@ func (c *stateRmCommand) removeState(ctx context.Context, ids []string) error {
 	if err != nil {
 		return err
 	}
-	var text strings.Builder
-	for _, id := range distinct(ids) {
-		text.WriteString("  " + c.Out.Styled(terminal.Removed, "- forget "+safetext.Name(id)) + "\n")
-	}
-	text.WriteString(c.Out.Wrap("what they stand for is not destroyed: nothing tracks it any more, and a config that declares it makes it again") + "\n")
-	if _, err := fmt.Fprint(c.Out, text.String()); err != nil {
+	if err := report.PrintRemoval(c.Out, distinct(ids)); err != nil {
 		return err
 	}
 	if err := c.consent.ask(ctx, c.Console, fmt.Sprintf("Forget %d node(s)?", len(rows))); err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -72,7 +73,7 @@ func (c *stateBackupCommand) backupState(ctx context.Context, args []string) err
 	if err := e.BackupState(ctx, d.at.Place, kept.keep); err != nil {
 		return err
 	}
-	return c.Out.Success("kept", fmt.Sprintf("%s of serial %d in %s", counted(kept.snapshot), kept.snapshot.Serial, safetext.Name(kept.path)))
+	return c.Out.Success("kept", fmt.Sprintf("%s of serial %d in %s", report.SnapshotSize(kept.snapshot), kept.snapshot.Serial, safetext.Name(kept.path)))
 }
 
 // snapshotPath is the file that was named; "" = none was.
@@ -229,7 +230,7 @@ func (c *stateRestoreCommand) restoreState(ctx context.Context, args []string) e
 	if err != nil {
 		return err
 	}
-	if err := printRestore(c.Console, restore, current, file); err != nil {
+	if err := report.PrintRestore(c.Out, restore, current, file); err != nil {
 		return err
 	}
 	if err := c.consent.ask(ctx, c.Console, "Restore this snapshot?"); err != nil {
@@ -238,7 +239,7 @@ func (c *stateRestoreCommand) restoreState(ctx context.Context, args []string) e
 	if err := e.RestoreState(ctx, d.at.Place, restore); err != nil {
 		return err
 	}
-	return c.Out.Success("restored", counted(file.Snapshot)+" of "+safetext.Name(path)+"; no resource was touched")
+	return c.Out.Success("restored", report.SnapshotSize(file.Snapshot)+" of "+safetext.Name(path)+"; no resource was touched")
 }
 
 // adopt makes a snapshot of release 0.3 ours as far as secrets go (ST-22).
@@ -247,20 +248,4 @@ func (d *stateDesk) adopt(ctx context.Context, file *snapshot.File) error {
 		return nil
 	}
 	return adopting(d.project, d.at.given)(ctx, file.Snapshot)
-}
-
-func printRestore(con *terminal.Console, restore *engine.StateRestore, current *state.Snapshot, file *snapshot.File) error {
-	var text strings.Builder
-	for _, id := range restore.Restored {
-		text.WriteString("  " + con.Out.Styled(terminal.Added, "+ restored "+safetext.Name(id)) + "\n")
-	}
-	for _, id := range restore.Forgotten {
-		text.WriteString("  " + con.Out.Styled(terminal.Removed, "- forgotten "+safetext.Name(id)) + "\n")
-	}
-	fmt.Fprintf(&text, "the state has %s, serial %d\nthe snapshot has %s, serial %d\n", counted(current), current.Serial, counted(file.Snapshot), file.Serial)
-	if n := len(restore.Forgotten); n > 0 {
-		fmt.Fprintf(&text, "%d node(s) will be forgotten: what they stand for is not destroyed, and nothing tracks it any more\n", n)
-	}
-	_, err := fmt.Fprint(con.Out, text.String())
-	return err
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
@@ -62,7 +63,7 @@ func (c *stateUnlockCommand) unlockState(ctx context.Context) error {
 	if selected == nil {
 		return printHolds(c.Console, d, &c.place, holds)
 	}
-	if err := holdTable(c.Console, selected); err != nil {
+	if err := report.PrintLocks(c.Out, selected); err != nil {
 		return err
 	}
 	fmt.Fprintln(c.Out, c.Out.Wrap("a run that still lives stops at its next write, and leaves what it did"))
@@ -82,7 +83,7 @@ func printHolds(con *terminal.Console, d *stateDesk, place *stateFlags, holds []
 		_, err := fmt.Fprintln(con.Out, con.Out.Styled(terminal.Faint, "no lock is held"))
 		return err
 	}
-	if err := holdTable(con, holds); err != nil {
+	if err := report.PrintLocks(con.Out, holds); err != nil {
 		return err
 	}
 	fmt.Fprintln(con.Out, "when that run is dead, break its lock with")
@@ -96,29 +97,6 @@ func printHolds(con *terminal.Console, d *stateDesk, place *stateFlags, holds []
 		}
 	}
 	return nil
-}
-
-func holdTable(con *terminal.Console, holds []state.Hold) error {
-	rows := make([][]string, len(holds))
-	for i, h := range holds {
-		node := h.Node
-		if node == "" {
-			node = "(whole state)"
-		}
-		rows[i] = []string{node, h.Holder, remaining(h)}
-	}
-	return con.Out.Table([]string{"NODE", "OWNER", "REMAINING"}, rows, nil)
-}
-
-// remaining is how long a hold lasts unless it is renewed.
-func remaining(h state.Hold) string {
-	switch {
-	case h.Expired():
-		return "expired"
-	case !h.Lapses:
-		return "does not end by itself"
-	}
-	return fmt.Sprintf("%ds", int64(h.Remaining.Seconds()))
 }
 
 // unlockCommand is the command line that breaks the lock of an owner. One whose name a line

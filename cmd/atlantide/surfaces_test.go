@@ -11,6 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/progress"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/graph"
@@ -97,11 +98,11 @@ func rendered(name string) map[string]string {
 	}
 	marks := map[string]graph.Mark{name: graph.MarkDelete}
 	p := &plan.Plan{Violations: []plan.Violation{{Policy: name, Level: "mandatory", Message: "no"}}}
-	show := stateShowDocument{NodeID: name, Type: "t", Status: "created", Properties: map[string]any{"x": name}}
+	show := report.StateNode{NodeID: name, Type: "t", Status: "created", Properties: map[string]any{"x": name}}
 	return map[string]string{
 		"a table": table.String(), "an error": failed.String(), "mermaid": graph.Mermaid(g, marks), "dot": graph.DOT(g, marks),
-		"a plan": p.Text(), "a rule": plan.StackRule(name), "a row": show.text(terminal.Screen{}), "a command": safetext.Name(name),
-		"run": (&ran{Report: &apply.Report{Created: []string{"s:" + name}}}).done(terminal.Screen{}),
+		"a plan": p.Text(), "a rule": plan.StackRule(name), "a row": show.Text(terminal.Screen{}), "a command": safetext.Name(name),
+		"run": (&report.Run{Report: &apply.Report{Created: []string{"s:" + name}}}).Text(terminal.Screen{}, nil),
 	}
 }
 
@@ -129,11 +130,11 @@ func checkRenderers(t *testing.T, name, other string) {
 	_ = diagnostic.PrintGitHub(&out, diagnostic.Repository{}, model.Diagnostics(e))
 	_ = diagnostic.PrintSARIF(&out, diagnostic.Repository{}, model.Diagnostics(e), false)
 	_ = jsondoc.Print(&out, jsondoc.NewFailure(e))
-	report := apply.NewReport()
-	report.Orphaned[name], report.PutOff[other], report.RollbackFailed[name] = other, name, other
-	report.RollbackSkipped, report.Outputs = &name, map[string]any{name: other}
-	r := &ran{Report: report}
-	out.WriteString(r.trouble(terminal.Screen{}) + r.outputs() + r.summary(nil))
+	result := apply.NewReport()
+	result.Orphaned[name], result.PutOff[other], result.RollbackFailed[name] = other, name, other
+	result.RollbackSkipped, result.Outputs = &name, map[string]any{name: other}
+	r := &report.Run{Report: result}
+	out.WriteString(r.Text(terminal.Screen{}, nil))
 	seen(t, "what a run and an error print", out.String())
 	var drawn bytes.Buffer
 	b := progress.New(terminal.Screen{Writer: &drawn, Width: 30}, 0)

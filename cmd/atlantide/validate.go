@@ -1,16 +1,12 @@
 package main
 
 import (
-	"fmt"
-	"strings"
-
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
-	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
 func newValidate(a *app) *cobra.Command {
@@ -53,10 +49,11 @@ func newValidate(a *app) *cobra.Command {
 }
 
 func printValid(con *terminal.Console, form string, e *evaluated) error {
+	v := &report.Validation{Compilation: e.Compilation, Config: e.Config, Warnings: e.Warnings}
 	switch form {
 	case formatJSON:
 		diagnostic.PrintWarnings(con.Err, e.Warnings...)
-		return jsondoc.Print(con.Out, validated(e))
+		return v.PrintJSON(con.Out)
 	case formatSARIF:
 		return diagnostic.PrintSARIF(con.Out, diagnostic.CurrentRepository(), e.Warnings, true)
 	case formatGitHub:
@@ -66,40 +63,5 @@ func printValid(con *terminal.Console, form string, e *evaluated) error {
 	default:
 		diagnostic.PrintWarnings(con.Out, e.Warnings...)
 	}
-	return con.Out.Success("ok", valid(e))
-}
-
-// valid is the line of a config that compiles.
-func valid(e *evaluated) string {
-	text := fmt.Sprintf("%s — %d resource(s)", safetext.Name(e.Config), len(e.Document.Nodes))
-	if len(e.EnvsSelected) > 0 {
-		text += fmt.Sprintf(", %d environment(s) [%s]", len(e.EnvsSelected), strings.Join(e.EnvsSelected, ", "))
-	}
-	return text + ", no cycles"
-}
-
-type validateDocument struct {
-	SchemaVersion int                  `json:"schema_version"`
-	OK            bool                 `json:"ok"`
-	Config        string               `json:"config"`
-	Resources     int                  `json:"resources"`
-	Envs          envsOfRun            `json:"envs"`
-	Diagnostics   []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
-}
-
-type envsOfRun struct {
-	Declared []string `json:"declared"`
-	Selected []string `json:"selected"`
-}
-
-func newEnvsOfRun(declared, selected []string) envsOfRun {
-	return envsOfRun{Declared: append([]string{}, declared...), Selected: append([]string{}, selected...)}
-}
-
-func validated(e *evaluated) validateDocument {
-	return validateDocument{
-		SchemaVersion: jsondoc.SchemaVersion, OK: true, Config: e.Config, Resources: len(e.Document.Nodes),
-		Envs:        newEnvsOfRun(e.EnvsDeclared, e.EnvsSelected),
-		Diagnostics: jsondoc.Diagnostics(e.Warnings),
-	}
+	return con.Out.Success("ok", v.Summary())
 }

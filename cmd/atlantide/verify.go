@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -37,7 +37,7 @@ func newVerify(a *app) *cobra.Command {
 				return inArtifact(args[0], err)
 			}
 			if format.json {
-				return jsondoc.Print(a.Out, newArtifactFile(args[0], data, verified).document())
+				return report.NewArtifactFile(args[0], data, verified).PrintJSON(a.Out, "", nil)
 			}
 			return a.Out.Success("ok", safetext.Name(args[0])+": hash and provider pins verified")
 		},

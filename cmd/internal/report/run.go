@@ -1,8 +1,8 @@
-package main
+package report
 
 import (
-	"context"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -16,37 +16,29 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// ran is a run that took the lock, or would have.
-type ran struct {
-	*apply.Report // nil = it ended before its first step
+// Run is the result of an apply or a destroy.
+type Run struct {
+	*apply.Report // nil if the run ended before its first step
 
-	label string   // of the state
-	shown *planned // the plan as it was shown; nil = it had no config
-	took  time.Duration
-	// destroys says that the run was to leave nothing of what it was shown for.
-	destroys bool
+	Preview *Preview // the plan as it was shown
+	Took    time.Duration
+	Destroy bool
 }
 
-// printRun tells what a run did; failed is its error, which is the command's.
-func (m *runMonitor) printRun(ctx context.Context, r *ran, asJSON bool, failed error) error {
-	if asJSON {
-		return m.printRunDocument(ctx, r, failed)
-	}
+// Text renders what the run did. failed is the run's error; it is not part of the text.
+func (r *Run) Text(s terminal.Screen, failed error) string {
 	if r.Report == nil {
-		return failed
+		return ""
 	}
-	text := "\n" + r.done(m.Out) + r.summary(failed) + r.trouble(m.Out)
+	text := "\n" + r.changes(s) + r.summary(failed) + r.problems(s)
 	if failed == nil {
 		text += r.downgrades() + r.outputs()
 	}
-	if _, err := fmt.Fprint(m.Out, text); err != nil {
-		return err
-	}
-	return failed
+	return text
 }
 
-// done lists what was done and stays, by stack.
-func (r *ran) done(s terminal.Screen) string {
+// changes lists what was done and stays, by stack.
+func (r *Run) changes(s terminal.Screen) string {
 	lines := map[string]string{}
 	for _, list := range []struct {
 		ids    []string
@@ -62,10 +54,10 @@ func (r *ran) done(s terminal.Screen) string {
 		}
 	}
 	var text strings.Builder
-	above := ""
+	previous := ""
 	for i, id := range slices.Sorted(maps.Keys(lines)) {
-		if stack := model.StackOf(id); i == 0 || stack != above {
-			above = stack
+		if stack := model.StackOf(id); i == 0 || stack != previous {
+			previous = stack
 			text.WriteString(paint(s, plan.PartStack, plan.StackRule(stack)) + "\n")
 		}
 		text.WriteString(lines[id])
@@ -74,7 +66,7 @@ func (r *ran) done(s terminal.Screen) string {
 }
 
 // kept are the ids whose change was not undone, or not wholly.
-func (r *ran) kept(ids []string) (kept []string) {
+func (r *Run) kept(ids []string) (kept []string) {
 	for _, id := range ids {
 		if _, failed := r.RollbackFailed[id]; failed || !slices.Contains(r.RolledBack, id) {
 			kept = append(kept, id)
@@ -84,7 +76,7 @@ func (r *ran) kept(ids []string) (kept []string) {
 }
 
 // undone are the ids whose change is gone, sorted.
-func (r *ran) undone() (ids []string) {
+func (r *Run) undone() (ids []string) {
 	for _, id := range r.RolledBack {
 		if _, failed := r.RollbackFailed[id]; !failed {
 			ids = append(ids, id)
@@ -95,7 +87,7 @@ func (r *ran) undone() (ids []string) {
 }
 
 // untouched are the ids that nothing was done for, not even in the state.
-func (r *ran) untouched() (ids []string) {
+func (r *Run) untouched() (ids []string) {
 	for _, id := range r.Noop {
 		if _, waits := r.PutOff[id]; !waits && !slices.Contains(r.StateOnly, id) {
 			ids = append(ids, id)
@@ -105,9 +97,9 @@ func (r *ran) untouched() (ids []string) {
 }
 
 // summary is the line of the whole run.
-func (r *ran) summary(failed error) string {
-	took := fmt.Sprintf("  (%.1fs)\n", r.took.Seconds())
-	if r.destroys && failed == nil {
+func (r *Run) summary(failed error) string {
+	took := fmt.Sprintf("  (%.1fs)\n", r.Took.Seconds())
+	if r.Destroy && failed == nil {
 		return fmt.Sprintf("Destroyed: %d resource(s)", len(r.Deleted)) + took
 	}
 	verb := "Applied: "
@@ -133,7 +125,7 @@ func (r *ran) summary(failed error) string {
 }
 
 // downgrades are the replaces that turned out not to be needed.
-func (r *ran) downgrades() string {
+func (r *Run) downgrades() string {
 	var text strings.Builder
 	for _, id := range slices.Sorted(maps.Keys(r.Downgraded)) {
 		fmt.Fprintf(&text, "%s: %s instead of replace\n", safetext.Name(id), safetext.Line(r.Downgraded[id]))
@@ -141,14 +133,14 @@ func (r *ran) downgrades() string {
 	return text.String()
 }
 
-func (r *ran) outputs() string {
+func (r *Run) outputs() string {
 	if len(r.Outputs) == 0 {
 		return ""
 	}
 	var text strings.Builder
 	text.WriteString("\nOutputs:\n")
 	for _, key := range slices.Sorted(maps.Keys(r.Outputs)) {
-		value := "(sensitive)"
+		value := Sensitive
 		if !slices.Contains(r.SensitiveOutputs, key) {
 			value = safetext.Line(model.Repr(r.Outputs[key]))
 		}
@@ -157,38 +149,38 @@ func (r *ran) outputs() string {
 	return text.String()
 }
 
-// trouble is what a person has to know of a run that went wrong, worst last (cli.md 7).
-func (r *ran) trouble(s terminal.Screen) string {
+// problems is what a person has to know of a run that went wrong, worst last (cli.md 7).
+func (r *Run) problems(s terminal.Screen) string {
 	var text strings.Builder
-	tell := func(word, what string) {
+	line := func(word, what string) {
 		text.WriteString(s.Styled(terminal.Bad, word) + " " + terminal.Multiline(what) + "\n")
 	}
-	each := func(word string, reasons map[string]string, means string) {
+	each := func(word string, reasons map[string]string, consequence string) {
 		for _, id := range slices.Sorted(maps.Keys(reasons)) {
-			tell(word, safetext.Name(id)+": "+reasons[id]+means)
+			line(word, safetext.Name(id)+": "+reasons[id]+consequence)
 		}
 	}
 	if undone := r.undone(); len(undone) > 0 {
-		tell("rolled back:", fmt.Sprintf("%d resource(s): %s", len(undone), model.Listed(undone, ", ")))
+		line("rolled back:", fmt.Sprintf("%d resource(s): %s", len(undone), model.Listed(undone, ", ")))
 	}
 	if r.RollbackSkipped != nil {
-		tell("rollback skipped:", *r.RollbackSkipped+"; what was done remains")
+		line("rollback skipped:", *r.RollbackSkipped+"; what was done remains")
 	}
 	for _, id := range slices.Sorted(maps.Keys(r.RollbackFailed)) {
-		means := "; it is still as the run left it"
+		consequence := "; it is still as the run left it"
 		if _, unmarked := r.PoisonFailed[id]; slices.Contains(r.RolledBack, id) && !unmarked {
-			means = "; its row is marked stale, and the next plan looks at it again"
+			consequence = "; its row is marked stale, and the next plan looks at it again"
 		}
-		tell("rollback incomplete:", safetext.Name(id)+": "+r.RollbackFailed[id]+means)
+		line("rollback incomplete:", safetext.Name(id)+": "+r.RollbackFailed[id]+consequence)
 	}
 	each("not marked stale:", r.PoisonFailed, "; the next plan takes it for unchanged, which may be wrong: run `atlantide refresh --write` first")
 	each("put off:", r.PutOff, "")
 	each("left behind:", r.Orphaned, "")
 	for _, id := range r.Late {
-		tell("written late:", id+": its call was under way when the lock was lost, and may have come over what another run made; refresh and plan again")
+		line("written late:", id+": its call was under way when the lock was lost, and may have come over what another run made; refresh and plan again")
 	}
 	for _, id := range r.Abandoned {
-		tell("still in flight:", safetext.Name(id)+": its call did not return; its row says so, and the lock ends by itself")
+		line("still in flight:", safetext.Name(id)+": its call did not return; its row says so, and the lock ends by itself")
 	}
 	return text.String()
 }
@@ -220,28 +212,19 @@ type failedRunDocument struct {
 	State  string   `json:"state"`
 }
 
-func (m *runMonitor) printRunDocument(ctx context.Context, r *ran, failed error) error {
-	body := r.body()
-	if failed == nil {
-		document := runDocument{SchemaVersion: jsondoc.SchemaVersion, OK: true, Applied: true, runBody: *body, State: r.label}
-		if r.shown != nil {
-			document.Warnings, document.Diagnostics = r.shown.Plan.Warnings, jsondoc.Diagnostics(r.shown.evaluated.Warnings)
-		}
-		return jsondoc.Print(m.Out, document)
+// PrintJSON prints what the run did, together with its error if failed is not nil.
+func (r *Run) PrintJSON(w io.Writer, failed error) error {
+	if failed != nil {
+		return jsondoc.Print(w, failedRunDocument{Failure: jsondoc.NewFailure(failed), Report: r.body(), State: r.Preview.State})
 	}
-	code := exitError
-	if ctx.Err() != nil {
-		code = exitInterrupted
-		failed = m.interrupted(failed)
-	}
-	if err := jsondoc.Print(m.Out, failedRunDocument{Failure: jsondoc.NewFailure(failed), Report: body, State: r.label}); err != nil {
-		return err
-	}
-	return silentError(code)
+	return jsondoc.Print(w, runDocument{
+		SchemaVersion: jsondoc.SchemaVersion, OK: true, Applied: true, runBody: *r.body(), State: r.Preview.State,
+		Warnings: r.Preview.Warnings, Diagnostics: jsondoc.Diagnostics(r.Preview.Diagnostics),
+	})
 }
 
 // body is what the run did; nil where it ended before its first step.
-func (r *ran) body() *runBody {
+func (r *Run) body() *runBody {
 	if r.Report == nil {
 		return nil
 	}

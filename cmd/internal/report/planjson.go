@@ -1,4 +1,4 @@
-package main
+package report
 
 import (
 	"encoding/json"
@@ -32,37 +32,40 @@ type planDocument struct {
 	Diagnostics   []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
 }
 
-// printPlanDocument prints a plan; of further, what a plan alone does not say is taken. A
+// PlanJSONOptions select the optional members of a plan's document.
+type PlanJSONOptions struct {
+	Values     bool // include old and new values
+	NotApplied bool // the plan is the result of an apply that ran nothing
+	DryRun     bool // with NotApplied: it was a dry run
+}
+
+// PrintJSON prints a plan; of further, what a plan alone does not say is taken. A
 // plan that is refused ends the command.
-func printPlanDocument(con *terminal.Console, p *planned, values bool, further planDocument) error {
-	digest, err := p.digest()
+func (p *Preview) PrintJSON(con *terminal.Console, options PlanJSONOptions) error {
+	digest, err := p.Digest()
 	if err != nil {
 		return err
 	}
-	diagnostic.PrintWarnings(con.Err, p.evaluated.Warnings...)
+	diagnostic.PrintWarnings(con.Err, p.Diagnostics...)
 	payload := p.Payload()
-	if values {
+	if options.Values {
 		payload = p.PayloadWithValues()
 	}
 	document, err := newPlanDocument(payload)
 	if err != nil {
 		return err
 	}
-	document.Digest, document.State = digest, p.label
-	document.DryRun, document.Applied = further.DryRun, further.Applied
-	document.Diagnostics = jsondoc.Diagnostics(p.evaluated.Warnings)
-	if p.refused != nil {
-		failed := jsondoc.NewFailure(p.refused)
+	document.Digest, document.State = digest, p.State
+	if options.NotApplied {
+		document.DryRun, document.Applied = &options.DryRun, new(false)
+	}
+	document.Diagnostics = jsondoc.Diagnostics(p.Diagnostics)
+	if p.Refused != nil {
+		failed := jsondoc.NewFailure(p.Refused)
 		document.OK, document.Error = false, &failed.Error
 		document.Diagnostics = append(failed.Diagnostics, document.Diagnostics...)
 	}
-	if err := jsondoc.Print(con.Out, document); err != nil {
-		return err
-	}
-	if p.refused != nil {
-		return silentError(exitError)
-	}
-	return nil
+	return jsondoc.Print(con.Out, document)
 }
 
 func newPlanDocument(payload map[string]any) (*planDocument, error) {
