@@ -2,10 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"regexp"
-	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,7 +12,6 @@ import (
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
 // applyCommand is apply, and deploy, which is the apply of an artifact.
@@ -53,24 +49,6 @@ func newApply(a *app) *cobra.Command {
 	return cmd
 }
 
-func newDeploy(a *app) *cobra.Command {
-	c := &applyCommand{app: a, deploys: true}
-	cmd := &cobra.Command{
-		Use:   "deploy [OPTIONS] ARTIFACT",
-		Short: "Show what an artifact would do, ask, and do it",
-		Long: "Verify an artifact, show what it would do, ask, take the lock of the state, plan again under it, and do it.\n" +
-			"Nothing is evaluated: the artifact is what was built, its policies included.",
-		Args: arguments(1, "ARTIFACT"),
-
-		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, args []string) error { return c.apply(cmd, args) },
-	}
-	c.place.registerLocking(cmd)
-	c.register(cmd)
-	cmd.Flags().BoolVar(&c.detailed, "detailed-exitcode", false, "with --dry-run, exit with 2 when there is something to do")
-	return cmd
-}
-
 // register adds what both commands take.
 func (c *applyCommand) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
@@ -93,50 +71,6 @@ func (c *applyCommand) check() error {
 		return err
 	}
 	return c.view.check(c.format.json)
-}
-
-// runFlags are those of every command that runs a plan.
-type runFlags struct {
-	confirmFlags
-
-	expect      string
-	parallelism string
-	most        int // what parallelism says; 0 = not given
-}
-
-func (f *runFlags) register(cmd *cobra.Command) {
-	f.confirmFlags.register(cmd)
-	flags := cmd.Flags()
-	flags.Var(needed{&f.expect}, "expect", "run only the plan of this `DIGEST`, as it is printed above the question, here or elsewhere")
-	f.registerParallelism(cmd)
-}
-
-func (f *runFlags) registerParallelism(cmd *cobra.Command) {
-	cmd.Flags().VarP(needed{&f.parallelism}, "parallelism", "p", "at most `N` provider operations at once (default parallelism of "+project.FileName+", else 4 a processor, at most 32)")
-}
-
-// moved explains a plan that became another one between the question and the lock, to
-// somebody who expected none in particular.
-func (f *runFlags) moved(err error) error {
-	e, ok := errors.AsType[*model.Error](err)
-	if !ok || e.Kind != model.PlanDriftError || f.expect != "" {
-		return err
-	}
-	told := *e
-	told.Hint = "the state was written since the plan was shown, perhaps by a run that is still at work: `atlantide state unlock` lists who holds the lock"
-	return &told
-}
-
-func (f *runFlags) check() error {
-	if f.parallelism == "" {
-		return nil
-	}
-	n, err := strconv.Atoi(f.parallelism)
-	if err != nil || n < 1 || n > project.MaxParallelism {
-		return model.Errorf(model.AtlantideError, model.ClassUser, "--parallelism must be from 1 to %d, not '%s'", project.MaxParallelism, sourcetree.Shown(f.parallelism))
-	}
-	f.most = n
-	return nil
 }
 
 // apply plans, shows the plan, asks, and runs it (cli.md 11).
@@ -238,27 +172,6 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 		question = "Record these outputs?"
 	}
 	return false, c.run.ask(ctx, c.Console, question)
-}
-
-var wholeDigest = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
-
-// expected refuses another plan than the one of a digest before anybody is asked; it is
-// compared again under the lock. look is the command that shows the plan.
-func (p *planned) expected(digest, look string) error {
-	if digest == "" {
-		return nil
-	}
-	if !wholeDigest.MatchString(digest) {
-		return model.Errorf(model.AtlantideError, model.ClassUser, "--expect takes a whole digest, 'sha256:' and 64 hex digits as plan prints it, not '%s'", sourcetree.Shown(digest))
-	}
-	now, err := p.ChangesetDigest()
-	if err != nil {
-		return err
-	}
-	if now == digest {
-		return nil
-	}
-	return model.Errorf(model.PlanDriftError, model.ClassUser, "the plan is not the expected one: its digest is %s; nothing was done, look at it with `%s`", now, look)
 }
 
 // nothingLeft is what is told when somebody else did meanwhile what was planned.

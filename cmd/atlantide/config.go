@@ -16,6 +16,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
@@ -129,4 +130,71 @@ func argument(args []string) (string, error) {
 		return "", errors.New("the name of the config is empty")
 	}
 	return args[0], nil
+}
+
+// artifactSuffix is how the name of an argument that is an artifact ends.
+const artifactSuffix = ".atlas"
+
+// subject opens the workspace and evaluates what a command names. The caller closes the
+// workspace.
+func (o *projectOpener) subject(cmd *cobra.Command, config *configFlags, args []string) (*workspace, *evaluated, error) {
+	given, err := argument(args)
+	if err != nil {
+		return nil, nil, err
+	}
+	w, err := o.open(cmd.Context())
+	if err != nil {
+		return nil, nil, err
+	}
+	e, err := w.subject(cmd.Context(), config, cmd.Flags(), given)
+	if err != nil {
+		w.Close()
+		return nil, nil, err
+	}
+	return w, e, nil
+}
+
+// subject is what a command plans: a config, or an artifact, which was evaluated already.
+func (w *workspace) subject(ctx context.Context, o *configFlags, flags *pflag.FlagSet, given string) (*evaluated, error) {
+	if !strings.HasSuffix(strings.ToLower(given), artifactSuffix) {
+		return w.evaluate(ctx, o, flags, given)
+	}
+	for _, name := range o.names() {
+		if flags.Changed(name) {
+			return nil, model.Errorf(model.AtlantideError, model.ClassUser, "--%s says how a config is evaluated, and an artifact was already; give it to the build", name)
+		}
+	}
+	return w.artifact(given)
+}
+
+// artifact is what was built, verified.
+func (w *workspace) artifact(name string) (*evaluated, error) {
+	data, err := w.readArtifact(name)
+	if err != nil {
+		return nil, err
+	}
+	compilation, err := w.engine.LoadArtifact(data, engine.ArtifactOptions{})
+	if err != nil {
+		return nil, inArtifact(name, err)
+	}
+	compilation.Source = w.tree // an artifact holds no file of the config
+	return &evaluated{Compilation: compilation, Config: name}, nil
+}
+
+func (w *workspace) readArtifact(name string) ([]byte, error) {
+	if name == "" {
+		return nil, errors.New("the name of the artifact is empty")
+	}
+	return w.Read("the artifact", name, ir.DefaultArtifactBytes)
+}
+
+// inArtifact names the file that an error is about.
+func inArtifact(name string, err error) error {
+	e, ok := errors.AsType[*model.Error](err)
+	if !ok {
+		return err
+	}
+	named := *e
+	named.File, named.Message = name, safetext.Name(name)+": "+e.Message
+	return &named
 }

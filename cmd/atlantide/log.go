@@ -10,8 +10,6 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/logtext"
-	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
 // What --log-level and --log-format take.
@@ -76,8 +74,3 @@ func paddedLevel(level zapcore.Level, to zapcore.PrimitiveArrayEncoder) {
 }
 
 func nameAndColon(name string, to zapcore.PrimitiveArrayEncoder) { to.AppendString(name + ":") }
-
-// notOneOf refuses the value of an option.
-func notOneOf(option, value string, allowed []string) error {
-	return model.Errorf(model.AtlantideError, model.ClassUser, "%s '%s' is not one of: %s", option, sourcetree.Shown(value), strings.Join(allowed, ", "))
-}

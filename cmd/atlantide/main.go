@@ -1,15 +1,3 @@
-// Command atlantide is the engine without a cluster.
-//
-// It owns flags, what is printed and exit codes; one file per command. It must never
-// know Kubernetes, and decides nothing that the engine's façade decides.
-//
-// The map: app.go (what commands share), console.go (the standard streams), monitor.go (what
-// follows a run), root.go (the global options), workspace.go (the project, its engine and its
-// secrets), target.go (the state that a command works on), config.go (what every command does
-// that evaluates a config), confirm.go (how is asked), runreport.go (what a run did), state*.go
-// (the state commands), save.go (how a file is written), report.go (how an error is told),
-// text.go and screen.go (to people), document.go, github.go and sarif.go (to programs), log.go,
-// completion.go.
 package main
 
 import (
@@ -25,18 +13,6 @@ import (
 
 	_ "github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/firstgc" // tunes the collector for a short process
 )
-
-// Exit codes (cli.md 9).
-const (
-	exitOK          = 0
-	exitError       = 1
-	exitPending     = 2 // with --detailed-exitcode
-	exitInterrupted = 130
-	exitUnread      = 141 // as a process has that SIGPIPE ended
-)
-
-// errUnread ends a command whose output nobody reads any more.
-var errUnread = errors.New("the reader of the output has left")
 
 // minProcs is the least GOMAXPROCS. A goroutine in a short fsync keeps its processor, so that with
 // two of them the files of a run are written almost one by one. The environment's setting wins.
@@ -94,11 +70,6 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	}
 	return a.fail(ctx, cmd, args, err)
 }
-
-// silentError ends a command that has told all there is to tell with an exit code.
-type silentError int
-
-func (e silentError) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
 // twoDashes writes the documented short form "-var" as the long flag that it is.
 func twoDashes(args []string) []string {

@@ -15,8 +15,6 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
-	"github.com/atlantide-org/atlantide-operator/engine/state"
-	"github.com/atlantide-org/atlantide-operator/providers/aws/ssm"
 )
 
 // maxSecretBytes bounds what is read for a value; the store has a limit of its own.
@@ -53,47 +51,6 @@ func openKeyfile(a *app, f *secretFlags) (*secrets.Keyfile, error) {
 		return nil, err
 	}
 	return keyfile(settings), nil
-}
-
-func keyfile(s project.Secrets) *secrets.Keyfile {
-	return &secrets.Keyfile{Path: s.Store, Keys: secrets.KeyFile{Path: s.Key}}
-}
-
-// session is the secrets that one run may read; given is the local database that it was
-// told, which they lie beside. It makes no key.
-func session(p *project.Project, given string) (*secrets.Session, error) {
-	settings, err := p.Secrets(given, os.Getenv)
-	if err != nil {
-		return nil, err
-	}
-	providers, err := secretProviders(settings)
-	if err != nil {
-		return nil, err
-	}
-	registry, err := secrets.NewRegistry(settings.Provider, providers...)
-	if err != nil {
-		return nil, err
-	}
-	return secrets.NewSession(secrets.Options{Registry: registry, Keys: secrets.KeyFile{Path: settings.Key}, Partition: state.CommandLinePartition}), nil
-}
-
-// secretProviders are those of this machine and, where it is chosen, the one of AWS, which
-// nothing is asked of before a secret is (SC-6).
-func secretProviders(s project.Secrets) ([]secrets.Provider, error) {
-	env, err := secrets.NewEnv(s.EnvAllow, os.LookupEnv)
-	if err != nil {
-		return nil, err
-	}
-	here := []secrets.Provider{keyfile(s), env}
-	switch s.Provider {
-	case "", secrets.KeyfileName, secrets.EnvName:
-		return here, nil
-	case ssm.Name:
-		there, err := ssm.FromOptions(ssm.Options(s.SSM))
-		return append(here, there), err
-	}
-	return nil, model.Errorf(model.SecretsError, model.ClassUser, "there is no secret provider '%s'; known: %s, %s, %s",
-		sourcetree.Shown(s.Provider), secrets.EnvName, secrets.KeyfileName, ssm.Name)
 }
 
 func newSecretSet(a *app) *cobra.Command {

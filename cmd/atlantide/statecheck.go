@@ -2,17 +2,12 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"maps"
 	"os"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/engine"
-	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/engine/secrets"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
@@ -78,48 +73,6 @@ func (d *stateDesk) checkKey(ctx context.Context) []state.Check {
 		c.Status, c.Detail = state.CheckFail, "the state holds what only it opens: "+err.Error()
 	}
 	return []state.Check{c}
-}
-
-// opens tries the key on everything that is sealed: a key that is there may be another one.
-func opens(s *secrets.Session, recorded *state.Snapshot) error {
-	for _, row := range recorded.Halves() {
-		for _, field := range slices.Sorted(maps.Keys(row.Outputs)) {
-			if _, err := s.Unseal(row.Outputs[field], row.RowUID, field); err != nil {
-				return fmt.Errorf("%s: %w", row.ID, err)
-			}
-		}
-	}
-	for _, key := range slices.Sorted(maps.Keys(recorded.Outputs)) {
-		if _, err := s.Unseal(recorded.Outputs[key].Value, key, ""); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// fits refuses to go on without the install key that a state was written with: a run would
-// make another one, and what the state holds of the first would open no more (cli.md 13).
-func fits(s *secrets.Session, recorded *state.Snapshot) error {
-	if !keyed(recorded) {
-		return nil
-	}
-	_, err := s.Digest("", "")
-	return err
-}
-
-// keyed reports whether a state has something sealed in it, or a digest that takes the key.
-func keyed(s *state.Snapshot) bool {
-	for _, row := range s.Halves() {
-		if len(row.SecretDigests) > 0 || model.HoldsSealed(row.Outputs) {
-			return true
-		}
-	}
-	for _, out := range s.Outputs {
-		if model.HoldsSealed(out.Value) {
-			return true
-		}
-	}
-	return false
 }
 
 // checkSecrets is how the provider is that answers for a handle which names none. Settings

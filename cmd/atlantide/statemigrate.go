@@ -205,3 +205,9 @@ func (m *migration) movedSecrets() []string {
 	}
 	return told
 }
+
+// isFile reports whether there is something that can be read as a file.
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}

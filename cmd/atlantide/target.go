@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -52,27 +51,6 @@ func (f *stateFlags) register(cmd *cobra.Command) {
 func (f *stateFlags) registerLocking(cmd *cobra.Command) {
 	f.register(cmd)
 	cmd.Flags().DurationVar(&f.wait, "lock-timeout", 0, "wait `DURATION`, as 90s or 5m, for a lock that another run holds")
-}
-
-// needed is the text of a flag that means something else by its absence: an empty one,
-// as an unset variable of a script gives it, is refused.
-type needed struct{ text *string }
-
-func (n needed) Type() string { return "string" }
-
-func (n needed) String() string {
-	if n.text == nil {
-		return ""
-	}
-	return *n.text
-}
-
-func (n needed) Set(text string) error {
-	if text == "" {
-		return errors.New("it is empty; leave the option out, or give it a value")
-	}
-	*n.text = text
-	return nil
 }
 
 // stateOpener opens the state store of a project and sets up its lock.

@@ -1,14 +1,10 @@
 package main
 
 import (
-	"errors"
-
 	"github.com/spf13/cobra"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/engine"
-	"github.com/atlantide-org/atlantide-operator/engine/ir"
-	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
@@ -44,22 +40,4 @@ func newVerify(a *app) *cobra.Command {
 	}
 	format.registerJSON(cmd)
 	return cmd
-}
-
-func (w *workspace) readArtifact(name string) ([]byte, error) {
-	if name == "" {
-		return nil, errors.New("the name of the artifact is empty")
-	}
-	return w.Read("the artifact", name, ir.DefaultArtifactBytes)
-}
-
-// inArtifact names the file that an error is about.
-func inArtifact(name string, err error) error {
-	e, ok := errors.AsType[*model.Error](err)
-	if !ok {
-		return err
-	}
-	named := *e
-	named.File, named.Message = name, safetext.Name(name)+": "+e.Message
-	return &named
 }

@@ -1,0 +1,30 @@
+// Command atlantide runs the engine from a shell, without a cluster.
+//
+// The package holds flags, wiring and exit codes. Results are rendered by the packages under
+// cmd/internal, and decisions are made by the engine. It must not import Kubernetes.
+//
+// To add a command, write NAME.go, list its constructor in root.go, render its result in
+// cmd/internal/report, and describe it in docs/cli.md.
+//
+// Each command is in the file of its name: plan.go is "plan", statelist.go is "state list".
+// "state compact" and "state fsck" share statejournal.go; the "secret" commands share secret.go.
+// The other files:
+//
+//   - main.go: the process and its signals
+//   - root.go: the list of commands and the global options
+//   - app.go: the dependencies that commands share
+//   - exit.go: exit codes and the printing of a command's error
+//   - usage.go: help, argument checks and usage errors
+//   - log.go: the logger
+//   - flagvalues.go: custom flag types
+//   - formatflags.go: --format and --json
+//   - planflags.go: flags that select what is planned and how it is shown
+//   - runflags.go: --confirm, --expect and --parallelism
+//   - workspace.go: opening the project, with its engine and providers
+//   - config.go: input flags; loading a config or an artifact
+//   - target.go: state flags; opening the state store and its lock
+//   - partition.go: --stack, which selects a Stack in an operator's database
+//   - secretsession.go: secret providers and checks of the install key
+//   - planning.go: making, checking and printing a plan
+//   - monitor.go: configuring a run and following its events
+package main

@@ -1,0 +1,87 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
+)
+
+// runFlags are those of every command that runs a plan.
+type runFlags struct {
+	confirmFlags
+
+	expect      string
+	parallelism string
+	most        int // what parallelism says; 0 = not given
+}
+
+func (f *runFlags) register(cmd *cobra.Command) {
+	f.confirmFlags.register(cmd)
+	flags := cmd.Flags()
+	flags.Var(needed{&f.expect}, "expect", "run only the plan of this `DIGEST`, as it is printed above the question, here or elsewhere")
+	f.registerParallelism(cmd)
+}
+
+func (f *runFlags) registerParallelism(cmd *cobra.Command) {
+	cmd.Flags().VarP(needed{&f.parallelism}, "parallelism", "p", "at most `N` provider operations at once (default parallelism of "+project.FileName+", else 4 a processor, at most 32)")
+}
+
+func (f *runFlags) check() error {
+	if f.parallelism == "" {
+		return nil
+	}
+	n, err := strconv.Atoi(f.parallelism)
+	if err != nil || n < 1 || n > project.MaxParallelism {
+		return model.Errorf(model.AtlantideError, model.ClassUser, "--parallelism must be from 1 to %d, not '%s'", project.MaxParallelism, sourcetree.Shown(f.parallelism))
+	}
+	f.most = n
+	return nil
+}
+
+// moved explains a plan that became another one between the question and the lock, to
+// somebody who expected none in particular.
+func (f *runFlags) moved(err error) error {
+	e, ok := errors.AsType[*model.Error](err)
+	if !ok || e.Kind != model.PlanDriftError || f.expect != "" {
+		return err
+	}
+	told := *e
+	told.Hint = "the state was written since the plan was shown, perhaps by a run that is still at work: `atlantide state unlock` lists who holds the lock"
+	return &told
+}
+
+// confirmFlags are those of every command that asks before it changes something.
+type confirmFlags struct{ yes bool }
+
+func (f *confirmFlags) register(cmd *cobra.Command) {
+	cmd.Flags().BoolVarP(&f.yes, "confirm", "y", false, "do not ask")
+}
+
+// canAsk is nil where the question can be put, or need not be (cli.md 7).
+func (f *confirmFlags) canAsk(con *terminal.Console, asJSON bool) error {
+	if f.yes {
+		return nil
+	}
+	switch {
+	case asJSON:
+		return model.Errorf(model.AtlantideError, model.ClassUser, "--json leaves nobody to ask, and nothing was done; give --confirm/-y")
+	case !con.Interactive():
+		return model.Errorf(model.AtlantideError, model.ClassUser, "standard input is no terminal to ask on, and nothing was done; give --confirm/-y")
+	}
+	return nil
+}
+
+// ask returns nil if the user agrees, or has agreed with --confirm.
+func (f *confirmFlags) ask(ctx context.Context, con *terminal.Console, question string) error {
+	if err := f.canAsk(con, false); err != nil || f.yes {
+		return err
+	}
+	return con.Confirm(ctx, question)
+}

@@ -1,0 +1,98 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+
+	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
+	"github.com/atlantide-org/atlantide-operator/engine/secrets"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
+	"github.com/atlantide-org/atlantide-operator/providers/aws/ssm"
+)
+
+// session is the secrets that one run may read; given is the local database that it was
+// told, which they lie beside. It makes no key.
+func session(p *project.Project, given string) (*secrets.Session, error) {
+	settings, err := p.Secrets(given, os.Getenv)
+	if err != nil {
+		return nil, err
+	}
+	providers, err := secretProviders(settings)
+	if err != nil {
+		return nil, err
+	}
+	registry, err := secrets.NewRegistry(settings.Provider, providers...)
+	if err != nil {
+		return nil, err
+	}
+	return secrets.NewSession(secrets.Options{Registry: registry, Keys: secrets.KeyFile{Path: settings.Key}, Partition: state.CommandLinePartition}), nil
+}
+
+// secretProviders are those of this machine and, where it is chosen, the one of AWS, which
+// nothing is asked of before a secret is (SC-6).
+func secretProviders(s project.Secrets) ([]secrets.Provider, error) {
+	env, err := secrets.NewEnv(s.EnvAllow, os.LookupEnv)
+	if err != nil {
+		return nil, err
+	}
+	here := []secrets.Provider{keyfile(s), env}
+	switch s.Provider {
+	case "", secrets.KeyfileName, secrets.EnvName:
+		return here, nil
+	case ssm.Name:
+		there, err := ssm.FromOptions(ssm.Options(s.SSM))
+		return append(here, there), err
+	}
+	return nil, model.Errorf(model.SecretsError, model.ClassUser, "there is no secret provider '%s'; known: %s, %s, %s",
+		sourcetree.Shown(s.Provider), secrets.EnvName, secrets.KeyfileName, ssm.Name)
+}
+
+func keyfile(s project.Secrets) *secrets.Keyfile {
+	return &secrets.Keyfile{Path: s.Store, Keys: secrets.KeyFile{Path: s.Key}}
+}
+
+// fits refuses to go on without the install key that a state was written with: a run would
+// make another one, and what the state holds of the first would open no more (cli.md 13).
+func fits(s *secrets.Session, recorded *state.Snapshot) error {
+	if !keyed(recorded) {
+		return nil
+	}
+	_, err := s.Digest("", "")
+	return err
+}
+
+// opens tries the key on everything that is sealed: a key that is there may be another one.
+func opens(s *secrets.Session, recorded *state.Snapshot) error {
+	for _, row := range recorded.Halves() {
+		for _, field := range slices.Sorted(maps.Keys(row.Outputs)) {
+			if _, err := s.Unseal(row.Outputs[field], row.RowUID, field); err != nil {
+				return fmt.Errorf("%s: %w", row.ID, err)
+			}
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(recorded.Outputs)) {
+		if _, err := s.Unseal(recorded.Outputs[key].Value, key, ""); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// keyed reports whether a state has something sealed in it, or a digest that takes the key.
+func keyed(s *state.Snapshot) bool {
+	for _, row := range s.Halves() {
+		if len(row.SecretDigests) > 0 || model.HoldsSealed(row.Outputs) {
+			return true
+		}
+	}
+	for _, out := range s.Outputs {
+		if model.HoldsSealed(out.Value) {
+			return true
+		}
+	}
+	return false
+}

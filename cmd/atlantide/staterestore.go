@@ -1,0 +1,92 @@
+package main
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
+	"github.com/atlantide-org/atlantide-operator/engine/state/snapshot"
+)
+
+// stateRestoreCommand brings a snapshot back.
+type stateRestoreCommand struct {
+	*app
+
+	place   stateFlags
+	force   bool
+	consent confirmFlags
+}
+
+func newStateRestore(a *app) *cobra.Command {
+	c := &stateRestoreCommand{app: a}
+	cmd := &cobra.Command{
+		Use:   "restore [OPTIONS] PATH",
+		Short: "Make the state what a snapshot says",
+		Long: "Make the state what a snapshot says, nodes and outputs, in one write. No resource is touched: what the snapshot\n" +
+			"does not have is forgotten, not destroyed. A state that was written since the snapshot is refused without --force.",
+		Args: arguments(1, "PATH"),
+
+		DisableFlagsInUseLine: true,
+		RunE:                  func(cmd *cobra.Command, args []string) error { return c.restoreState(cmd.Context(), args) },
+	}
+	cmd.Flags().SortFlags = false
+	c.place.registerLocking(cmd)
+	cmd.Flags().BoolVar(&c.force, "force", false, "restore also over a state that was written since")
+	c.consent.register(cmd)
+	return cmd
+}
+
+func (c *stateRestoreCommand) restoreState(ctx context.Context, args []string) error {
+	path, err := snapshotPath(args)
+	if err != nil {
+		return err
+	}
+	d, err := c.states.openState(ctx, &c.place, false)
+	if err != nil {
+		return err
+	}
+	defer d.at.close()
+	if err := d.project.Stays(model.StateError, "the snapshot", path); err != nil {
+		return err
+	}
+	file, err := snapshot.Read(path)
+	if err != nil {
+		return err
+	}
+	e, err := d.engine(c.runs)
+	if err != nil {
+		return err
+	}
+	current, err := d.at.Load(ctx)
+	if err != nil {
+		return err
+	}
+	if err := d.adopt(ctx, file); err != nil {
+		return err
+	}
+	restore, err := e.PreviewRestore(current, file.Snapshot, c.force)
+	if err != nil {
+		return err
+	}
+	if err := report.PrintRestore(c.Out, restore, current, file); err != nil {
+		return err
+	}
+	if err := c.consent.ask(ctx, c.Console, "Restore this snapshot?"); err != nil {
+		return err
+	}
+	if err := e.RestoreState(ctx, d.at.Place, restore); err != nil {
+		return err
+	}
+	return c.Out.Success("restored", report.SnapshotSize(file.Snapshot)+" of "+safetext.Name(path)+"; no resource was touched")
+}
+
+// adopt makes a snapshot of release 0.3 ours as far as secrets go (ST-22).
+func (d *stateDesk) adopt(ctx context.Context, file *snapshot.File) error {
+	if file.Version != 1 {
+		return nil
+	}
+	return adopting(d.project, d.at.given)(ctx, file.Snapshot)
+}

@@ -1,0 +1,100 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/jsondoc"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
+	"github.com/atlantide-org/atlantide-operator/engine"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/plan"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
+)
+
+// stateShowCommand shows one row.
+type stateShowCommand struct {
+	*app
+
+	place  stateFlags
+	format formatFlags
+	reveal bool
+}
+
+func newStateShow(a *app) *cobra.Command {
+	c := &stateShowCommand{app: a}
+	cmd := &cobra.Command{
+		Use:   "show [OPTIONS] NODE_ID",
+		Short: "Show what is recorded of one node",
+		Args:  arguments(1, "NODE_ID"),
+
+		DisableFlagsInUseLine: true,
+		RunE:                  func(cmd *cobra.Command, args []string) error { return c.showState(cmd.Context(), args[0]) },
+	}
+	cmd.Flags().SortFlags = false
+	c.place.register(cmd)
+	c.place.registerStack(cmd)
+	c.format.registerJSON(cmd)
+	cmd.Flags().BoolVarP(&c.reveal, "reveal", "r", false, "print sensitive values as plain text")
+	return cmd
+}
+
+func (c *stateShowCommand) showState(ctx context.Context, id string) error {
+	if c.reveal && c.place.stack != "" {
+		return model.Errorf(model.SecretsError, model.ClassUser, "the values of a Stack are sealed with the operator's key, which the command line does not have; leave --reveal out")
+	}
+	d, err := c.states.openState(ctx, &c.place, c.format.json)
+	if err != nil {
+		return err
+	}
+	defer d.at.close()
+	snapshot, err := d.at.Load(ctx)
+	if err != nil {
+		return err
+	}
+	row, err := engine.ShowState(snapshot, id)
+	if err != nil {
+		return err
+	}
+	e, err := d.engine(c.runs)
+	if err != nil {
+		return err
+	}
+	schema := e.Registry.Schemas().Type(row.Type)
+	secrecy := plan.NewSecrecy(e.Registry.Schemas(), nil, snapshot)
+	outputs, err := d.outputs(row, schema, secrecy, c.reveal)
+	if err != nil {
+		return err
+	}
+	properties := report.Redact(row.Properties, schema, c.reveal, func(string) bool { return false })
+	document := report.NewStateNode(d.at.Label, id, row, properties, outputs)
+	if c.format.json {
+		return jsondoc.Print(c.Out, document)
+	}
+	_, err = fmt.Fprint(c.Out, document.Text(c.Out))
+	return err
+}
+
+// outputs are those of a row as they are shown; reveal opens what is sealed.
+func (d *stateDesk) outputs(row *state.Row, schema *model.ResourceType, secrecy *plan.Secrecy, reveal bool) (map[string]any, error) {
+	if !reveal {
+		return report.Redact(row.Outputs, schema, false, func(name string) bool {
+			return schema != nil && plan.Derived(schema, name, row.Properties, secrecy.Value)
+		}), nil
+	}
+	known, err := session(d.project, d.at.given)
+	if err != nil {
+		return nil, err
+	}
+	opened := make(map[string]any, len(row.Outputs))
+	for _, name := range slices.Sorted(maps.Keys(row.Outputs)) {
+		if opened[name], err = known.Unseal(row.Outputs[name], row.RowUID, name); err != nil {
+			return nil, err
+		}
+	}
+	return opened, nil
+}
