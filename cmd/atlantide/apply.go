@@ -19,14 +19,14 @@ type applyCommand struct {
 	*app
 
 	config  configFlags
-	place   stateFlags
+	state   stateFlags
 	options planFlags
 	view    planView
 	run     runFlags
 	format  formatFlags
 
 	dryRun, allowDrift, detailed bool
-	deploys                      bool
+	isDeploy                     bool
 }
 
 func newApply(a *app) *cobra.Command {
@@ -42,8 +42,8 @@ func newApply(a *app) *cobra.Command {
 		RunE:                  func(cmd *cobra.Command, args []string) error { return c.apply(cmd, args) },
 	}
 	c.config.register(cmd)
-	c.place.registerLocking(cmd)
-	c.options.narrow(cmd)
+	c.state.registerLocking(cmd)
+	c.options.registerSelection(cmd)
 	cmd.Flags().BoolVar(&c.allowDrift, "allow-plan-drift", false, "run also another plan than the one that was shown")
 	c.register(cmd)
 	return cmd
@@ -78,7 +78,7 @@ func (c *applyCommand) apply(cmd *cobra.Command, args []string) error {
 	if err := c.check(); err != nil {
 		return err
 	}
-	w, e, err := c.applied(cmd, args)
+	w, e, err := c.load(cmd, args)
 	if err != nil {
 		return err
 	}
@@ -87,15 +87,15 @@ func (c *applyCommand) apply(cmd *cobra.Command, args []string) error {
 }
 
 func (c *applyCommand) applyIn(ctx context.Context, w *workspace, e *evaluated) error {
-	at, err := c.states.target(ctx, w.Project, &c.place, c.Messages(c.format.json))
+	at, err := c.states.target(ctx, w.Project, &c.state, c.Messages(c.format.json))
 	if err != nil {
 		return err
 	}
 	defer at.close()
-	if err := c.runs.configure(w.engine, w.Project, at.settings, c.run.most); err != nil {
+	if err := c.runs.configure(w.engine, w.Project, at.settings, c.run.limit); err != nil {
 		return err
 	}
-	at.banner(c.Messages(c.format.json))
+	at.printBanner(c.Messages(c.format.json))
 	p, err := w.plan(ctx, e, &c.options, at)
 	if err != nil {
 		return err
@@ -109,10 +109,10 @@ func (c *applyCommand) applyIn(ctx context.Context, w *workspace, e *evaluated) 
 	return c.execute(ctx, w, at, p)
 }
 
-// applied is what the command runs; of a deploy it is an artifact, whatever its name.
-func (c *applyCommand) applied(cmd *cobra.Command, args []string) (*workspace, *evaluated, error) {
-	if !c.deploys {
-		return c.projects.subject(cmd, &c.config, args)
+// load is what the command runs; of a deploy it is an artifact, whatever its name.
+func (c *applyCommand) load(cmd *cobra.Command, args []string) (*workspace, *evaluated, error) {
+	if !c.isDeploy {
+		return c.projects.load(cmd, &c.config, args)
 	}
 	w, err := c.projects.open(cmd.Context())
 	if err != nil {
@@ -131,14 +131,14 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 	nothing := p.Refused == nil && !p.Runs()
 	var drifted error
 	if p.Refused == nil {
-		drifted = p.expected(c.run.expect, "atlantide plan")
+		drifted = p.checkDigest(c.run.expect, "atlantide plan")
 	}
 	if c.format.json {
 		if drifted != nil {
 			return false, drifted
 		}
 		// A deploy reports also that there was nothing to do.
-		if p.Refused != nil || c.dryRun || nothing && !c.deploys {
+		if p.Refused != nil || c.dryRun || nothing && !c.isDeploy {
 			if err := c.printNotApplied(p); err != nil {
 				return false, err
 			}
@@ -161,7 +161,7 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 			return false, err
 		}
 		return true, p.exit(c.detailed)
-	case nothing && !c.deploys:
+	case nothing && !c.isDeploy:
 		_, err := fmt.Fprintln(c.Out, "nothing to apply")
 		return true, err
 	case nothing:
@@ -174,8 +174,8 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 	return false, c.run.ask(ctx, c.Console, question)
 }
 
-// nothingLeft is what is told when somebody else did meanwhile what was planned.
-func (c *applyCommand) nothingLeft(p *planned) error {
+// printNothingLeft is what is told when somebody else did meanwhile what was planned.
+func (c *applyCommand) printNothingLeft(p *planned) error {
 	if c.format.json {
 		return c.printNotApplied(p)
 	}
@@ -192,7 +192,7 @@ func (c *applyCommand) execute(ctx context.Context, w *workspace, at *target, p 
 	request := engine.ApplyRequest{
 		Compilation: p.source.Compilation, Place: at.WithSecrets(p.session), Owner: at.owner(), Access: ambientAccess,
 		OnFailure: c.options.onFailure, Targets: c.options.targets, Replace: c.options.replace,
-		Report: c.deploys, Plan: p.Plan, Expect: c.run.expect,
+		Report: c.isDeploy, Plan: p.Plan, Expect: c.run.expect,
 	}
 	if request.Expect == "" && !c.allowDrift {
 		digest, err := p.Digest()
@@ -206,10 +206,10 @@ func (c *applyCommand) execute(ctx context.Context, w *workspace, at *target, p 
 	started := time.Now()
 	result, err := w.engine.Apply(ctx, request)
 	if err != nil {
-		err = w.Renamed(c.run.moved(err), p.source.Config)
+		err = w.Renamed(c.run.explainPlanDrift(err), p.source.Config)
 	}
 	if err == nil && result.Report == nil {
-		return c.nothingLeft(p)
+		return c.printNothingLeft(p)
 	}
 	return c.runs.printRun(ctx, &report.Run{Report: result.Report, Preview: &p.Preview, Took: time.Since(started)}, c.format.json, err)
 }

@@ -283,7 +283,7 @@ func TestSignals(t *testing.T) {
 	signals, left := make(chan os.Signal, 2), make(chan int, 1)
 	ctx, cancel := context.WithCancel(t.Context())
 	var told bytes.Buffer
-	go interrupts(signals, cancel, &told, func(code int) { left <- code })
+	go handleInterrupts(signals, cancel, &told, func(code int) { left <- code })
 	signals <- os.Interrupt
 	<-ctx.Done()
 	select {
@@ -334,8 +334,8 @@ func TestOutputThatNobodyReads(t *testing.T) {
 			t.Fatal(err)
 		}
 		_ = cmd.Wait() // the exit code is looked at
-		if code := cmd.ProcessState.ExitCode(); code != exitUnread {
-			t.Errorf("%v until %q: exit code %d, want %d", c.args, c.until, code, exitUnread)
+		if code := cmd.ProcessState.ExitCode(); code != exitBrokenPipe {
+			t.Errorf("%v until %q: exit code %d, want %d", c.args, c.until, code, exitBrokenPipe)
 		}
 	}
 	if left, err := os.ReadDir("out"); err == nil && len(left) > 0 {

@@ -29,7 +29,7 @@ func newBuild(a *app) *cobra.Command {
 
 		DisableFlagsInUseLine: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			given, err := argument(args)
+			given, err := configArgument(args)
 			if err != nil {
 				return err
 			}

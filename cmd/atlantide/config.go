@@ -42,9 +42,9 @@ func (o *configFlags) names() []string {
 	return []string{"var", "var-file", "strict-inputs", "env", "fuel"}
 }
 
-// steps is the budget: the flag, the project file, or 0 for the default. What the file
+// fuelLimit is the budget: the flag, the project file, or 0 for the default. What the file
 // says must be right even where the flag beats it.
-func (o *configFlags) steps(p *project.Project, flags *pflag.FlagSet) (int64, error) {
+func (o *configFlags) fuelLimit(p *project.Project, flags *pflag.FlagSet) (int64, error) {
 	fuel, err := p.Fuel()
 	if err != nil || !flags.Changed("fuel") {
 		return fuel, err
@@ -67,7 +67,7 @@ type evaluated struct {
 // evaluate reads and compiles the config of a command; given is its argument, "" for the
 // project file's. Files in errors and warnings are named from the working directory.
 func (w *workspace) evaluate(ctx context.Context, o *configFlags, flags *pflag.FlagSet, given string) (*evaluated, error) {
-	fuel, err := o.steps(w.Project, flags)
+	fuel, err := o.fuelLimit(w.Project, flags)
 	if err != nil {
 		return nil, err
 	}
@@ -84,20 +84,20 @@ func (w *workspace) evaluate(ctx context.Context, o *configFlags, flags *pflag.F
 		Inputs: inputs.Values, Envs: o.envs, Fuel: fuel, Source: w.tree,
 	})
 	if err != nil {
-		return nil, listedEnv(w.Renamed(err, config.Name), o.envs)
+		return nil, hintRepeatedEnv(w.Renamed(err, config.Name), o.envs)
 	}
 	w.log.Named("config").Debug("evaluated",
 		zap.String("config", config.Name), zap.Int("resources", len(compilation.Document.Nodes)), zap.String("hash", compilation.Hash), zap.Duration("took", time.Since(start)))
 	unread := inputs.Unread(compilation.Inputs, o.strictInputs)
 	if o.strictInputs && len(unread) > 0 {
-		return nil, oneError(unread)
+		return nil, diagnosticsError(unread)
 	}
 	warnings := w.RenamedAll(compilation.Diagnostics, config.Name)
 	return &evaluated{Compilation: compilation, Config: config.Name, Warnings: slices.Concat(warnings, unread, inputs.Mistyped(compilation.Inputs, compilation.InputTypes))}, nil
 }
 
-// listedEnv says how several environments are given, to somebody who gave them as one.
-func listedEnv(err error, envs []string) error {
+// hintRepeatedEnv says how several environments are given, to somebody who gave them as one.
+func hintRepeatedEnv(err error, envs []string) error {
 	e, ok := errors.AsType[*model.Error](err)
 	if !ok {
 		return err
@@ -110,8 +110,8 @@ func listedEnv(err error, envs []string) error {
 	return e
 }
 
-// oneError is the first diagnostic as an error, with the others as what failed beside it.
-func oneError(list []model.Diagnostic) error {
+// diagnosticsError is the first diagnostic as an error, with the others as what failed beside it.
+func diagnosticsError(list []model.Diagnostic) error {
 	var all []*model.Error
 	for _, d := range list {
 		all = append(all, &model.Error{Kind: model.AtlantideError, Class: model.ClassUser, Message: d.Message, Hint: d.Hint, File: d.File})
@@ -120,9 +120,9 @@ func oneError(list []model.Diagnostic) error {
 	return all[0]
 }
 
-// argument is the one of a command, "" without one; an empty one is none that names a
+// configArgument is the one of a command, "" without one; an empty one is none that names a
 // file.
-func argument(args []string) (string, error) {
+func configArgument(args []string) (string, error) {
 	switch {
 	case len(args) == 0:
 		return "", nil
@@ -135,10 +135,10 @@ func argument(args []string) (string, error) {
 // artifactSuffix is how the name of an argument that is an artifact ends.
 const artifactSuffix = ".atlas"
 
-// subject opens the workspace and evaluates what a command names. The caller closes the
+// load opens the workspace and evaluates what a command names. The caller closes the
 // workspace.
-func (o *projectOpener) subject(cmd *cobra.Command, config *configFlags, args []string) (*workspace, *evaluated, error) {
-	given, err := argument(args)
+func (o *projectOpener) load(cmd *cobra.Command, config *configFlags, args []string) (*workspace, *evaluated, error) {
+	given, err := configArgument(args)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -146,7 +146,7 @@ func (o *projectOpener) subject(cmd *cobra.Command, config *configFlags, args []
 	if err != nil {
 		return nil, nil, err
 	}
-	e, err := w.subject(cmd.Context(), config, cmd.Flags(), given)
+	e, err := w.load(cmd.Context(), config, cmd.Flags(), given)
 	if err != nil {
 		w.Close()
 		return nil, nil, err
@@ -154,8 +154,8 @@ func (o *projectOpener) subject(cmd *cobra.Command, config *configFlags, args []
 	return w, e, nil
 }
 
-// subject is what a command plans: a config, or an artifact, which was evaluated already.
-func (w *workspace) subject(ctx context.Context, o *configFlags, flags *pflag.FlagSet, given string) (*evaluated, error) {
+// load is what a command plans: a config, or an artifact, which was evaluated already.
+func (w *workspace) load(ctx context.Context, o *configFlags, flags *pflag.FlagSet, given string) (*evaluated, error) {
 	if !strings.HasSuffix(strings.ToLower(given), artifactSuffix) {
 		return w.evaluate(ctx, o, flags, given)
 	}
@@ -175,7 +175,7 @@ func (w *workspace) artifact(name string) (*evaluated, error) {
 	}
 	compilation, err := w.engine.LoadArtifact(data, engine.ArtifactOptions{})
 	if err != nil {
-		return nil, inArtifact(name, err)
+		return nil, artifactError(name, err)
 	}
 	compilation.Source = w.tree // an artifact holds no file of the config
 	return &evaluated{Compilation: compilation, Config: name}, nil
@@ -188,8 +188,8 @@ func (w *workspace) readArtifact(name string) ([]byte, error) {
 	return w.Read("the artifact", name, ir.DefaultArtifactBytes)
 }
 
-// inArtifact names the file that an error is about.
-func inArtifact(name string, err error) error {
+// artifactError names the file that an error is about.
+func artifactError(name string, err error) error {
 	e, ok := errors.AsType[*model.Error](err)
 	if !ok {
 		return err

@@ -3,7 +3,7 @@ package main
 import "github.com/spf13/cobra"
 
 func newDeploy(a *app) *cobra.Command {
-	c := &applyCommand{app: a, deploys: true}
+	c := &applyCommand{app: a, isDeploy: true}
 	cmd := &cobra.Command{
 		Use:   "deploy [OPTIONS] ARTIFACT",
 		Short: "Show what an artifact would do, ask, and do it",
@@ -14,7 +14,7 @@ func newDeploy(a *app) *cobra.Command {
 		DisableFlagsInUseLine: true,
 		RunE:                  func(cmd *cobra.Command, args []string) error { return c.apply(cmd, args) },
 	}
-	c.place.registerLocking(cmd)
+	c.state.registerLocking(cmd)
 	c.register(cmd)
 	cmd.Flags().BoolVar(&c.detailed, "detailed-exitcode", false, "with --dry-run, exit with 2 when there is something to do")
 	return cmd

@@ -19,7 +19,7 @@ import (
 type destroyCommand struct {
 	*app
 
-	place         stateFlags
+	state         stateFlags
 	run           runFlags
 	targets, envs []string
 	dryRun        bool
@@ -41,7 +41,7 @@ func newDestroy(a *app) *cobra.Command {
 	flags.SortFlags = false
 	flags.StringArrayVarP(&c.targets, "target", "t", nil, "delete only what `PATTERN` matches, and all that depends on it; repeatable")
 	flags.StringArrayVarP(&c.envs, "env", "e", nil, "delete only what is recorded of the environment `NAME`, and all that depends on it; repeatable")
-	c.place.registerLocking(cmd)
+	c.state.registerLocking(cmd)
 	flags.BoolVar(&c.dryRun, "dry-run", false, "end after showing it")
 	c.run.register(cmd)
 	return cmd
@@ -61,16 +61,16 @@ func (c *destroyCommand) destroy(ctx context.Context) error {
 		return err
 	}
 	defer w.Close()
-	at, err := c.states.target(ctx, w.Project, &c.place, c.Out)
+	at, err := c.states.target(ctx, w.Project, &c.state, c.Out)
 	if err != nil {
 		return err
 	}
 	defer at.close()
-	if err := c.runs.configure(w.engine, w.Project, at.settings, c.run.most); err != nil {
+	if err := c.runs.configure(w.engine, w.Project, at.settings, c.run.limit); err != nil {
 		return err
 	}
-	at.banner(c.Out)
-	p, err := c.destruction(ctx, w, at)
+	at.printBanner(c.Out)
+	p, err := c.preview(ctx, w, at)
 	if err != nil || p == nil {
 		return err
 	}
@@ -81,11 +81,11 @@ func (c *destroyCommand) destroy(ctx context.Context) error {
 	if err := c.run.ask(ctx, c.Console, "Destroy these resources?"); err != nil {
 		return err
 	}
-	return c.runDestruction(ctx, w, at, p)
+	return c.execute(ctx, w, at, p)
 }
 
-// destruction shows what would be deleted; nil where that is nothing.
-func (c *destroyCommand) destruction(ctx context.Context, w *workspace, at *target) (*planned, error) {
+// preview shows what would be deleted; nil where that is nothing.
+func (c *destroyCommand) preview(ctx context.Context, w *workspace, at *target) (*planned, error) {
 	snapshot, err := at.Load(ctx)
 	if err != nil {
 		return nil, err
@@ -94,26 +94,26 @@ func (c *destroyCommand) destruction(ctx context.Context, w *workspace, at *targ
 		_, err := fmt.Fprintln(c.Out, c.Out.Styled(terminal.Faint, "the state is empty; there is nothing to destroy"))
 		return nil, err
 	}
-	known, err := session(w.Project, at.given)
+	session, err := newSecretSession(w.Project, at.database)
 	if err != nil {
 		return nil, err
 	}
-	found, refused := w.engine.PlanDestroy(ctx, engine.PlanDestroyRequest{Snapshot: snapshot, Targets: c.targets, Envs: c.envs, Secrets: known})
+	found, refused := w.engine.PlanDestroy(ctx, engine.PlanDestroyRequest{Snapshot: snapshot, Targets: c.targets, Envs: c.envs, Secrets: session})
 	if found == nil {
 		return nil, refused
 	}
-	p := &planned{Preview: report.Preview{Plan: found, State: at.Label, Refused: refused}, session: known}
+	p := &planned{Preview: report.Preview{Plan: found, State: at.Label, Refused: refused}, session: session}
 	if err := p.PrintDestroy(c.Out, len(c.targets)+len(c.envs) > 0); err != nil {
 		return nil, err
 	}
 	if refused != nil {
 		return nil, refused
 	}
-	err = p.expected(c.run.expect, "atlantide destroy --dry-run")
+	err = p.checkDigest(c.run.expect, "atlantide destroy --dry-run")
 	return p, err
 }
 
-func (c *destroyCommand) runDestruction(ctx context.Context, w *workspace, at *target, p *planned) error {
+func (c *destroyCommand) execute(ctx context.Context, w *workspace, at *target, p *planned) error {
 	digest, err := p.Digest()
 	if err != nil {
 		return err
@@ -125,7 +125,7 @@ func (c *destroyCommand) runDestruction(ctx context.Context, w *workspace, at *t
 		Place: at.WithSecrets(p.session), Owner: at.owner(), Access: ambientAccess, Targets: c.targets, Envs: c.envs, Plan: p.Plan, Expect: digest,
 	})
 	if err != nil {
-		err = c.run.moved(err)
+		err = c.run.explainPlanDrift(err)
 	}
 	r := &report.Run{Preview: &p.Preview, Took: time.Since(started), Destroy: true}
 	if result != nil {

@@ -22,11 +22,11 @@ const (
 	exitError       = 1
 	exitPending     = 2 // with --detailed-exitcode
 	exitInterrupted = 130
-	exitUnread      = 141 // as a process has that SIGPIPE ended
+	exitBrokenPipe  = 141 // as a process has that SIGPIPE ended
 )
 
-// errUnread ends a command whose output nobody reads any more.
-var errUnread = errors.New("the reader of the output has left")
+// errBrokenPipe ends a command whose output nobody reads any more.
+var errBrokenPipe = errors.New("the reader of the output has left")
 
 // silentError ends a command that has told all there is to tell with an exit code.
 type silentError int
@@ -52,16 +52,16 @@ func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err e
 			return exitOK
 		}
 	}
-	if errors.Is(err, syscall.EPIPE) || !a.runs.writes && errors.Is(context.Cause(ctx), errUnread) {
-		return exitUnread // as "plan | head" expects it
+	if errors.Is(err, syscall.EPIPE) || !a.runs.writes && errors.Is(context.Cause(ctx), errBrokenPipe) {
+		return exitBrokenPipe // as "plan | head" expects it
 	}
 	code := exitError
 	if ctx.Err() != nil {
 		code = exitInterrupted
 		err = a.runs.interrupted(err)
 	}
-	if told := tellError(a.Console, requestedFormat(cmd, args, err), err); told != nil {
-		diagnostic.PrintError(a.Err, told)
+	if printErr := printError(a.Console, requestedFormat(cmd, args, err), err); printErr != nil {
+		diagnostic.PrintError(a.Err, printErr)
 	}
 	if usage, ok := errors.AsType[*usageError](err); ok {
 		_, _ = a.Err.Write([]byte(shortUsage(usage.cmd))) // nobody is left to tell
@@ -72,8 +72,8 @@ func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err e
 	return code
 }
 
-// tellError writes an error. Its own error is that it could not be written.
-func tellError(con *terminal.Console, format string, err error) error {
+// printError writes an error. Its own error is that it could not be written.
+func printError(con *terminal.Console, format string, err error) error {
 	switch format {
 	case formatJSON:
 		return jsondoc.Print(con.Out, jsondoc.NewFailure(err))

@@ -11,20 +11,20 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// needed is the text of a flag that means something else by its absence: an empty one,
+// nonEmptyValue is the text of a flag that means something else by its absence: an empty one,
 // as an unset variable of a script gives it, is refused.
-type needed struct{ text *string }
+type nonEmptyValue struct{ text *string }
 
-func (n needed) Type() string { return "string" }
+func (n nonEmptyValue) Type() string { return "string" }
 
-func (n needed) String() string {
+func (n nonEmptyValue) String() string {
 	if n.text == nil {
 		return ""
 	}
 	return *n.text
 }
 
-func (n needed) Set(text string) error {
+func (n nonEmptyValue) Set(text string) error {
 	if text == "" {
 		return errors.New("it is empty; leave the option out, or give it a value")
 	}
@@ -32,14 +32,14 @@ func (n needed) Set(text string) error {
 	return nil
 }
 
-// negated is the flag that takes back what another one says; the last one counts.
-type negated struct{ flag *bool }
+// negatedValue is the flag that takes back what another one says; the last one counts.
+type negatedValue struct{ flag *bool }
 
-func (n negated) String() string { return strconv.FormatBool(n.flag == nil || !*n.flag) }
+func (n negatedValue) String() string { return strconv.FormatBool(n.flag == nil || !*n.flag) }
 
-func (n negated) Type() string { return "bool" }
+func (n negatedValue) Type() string { return "bool" }
 
-func (n negated) Set(text string) error {
+func (n negatedValue) Set(text string) error {
 	off, err := strconv.ParseBool(text)
 	if err == nil {
 		*n.flag = !off
@@ -47,11 +47,11 @@ func (n negated) Set(text string) error {
 	return err
 }
 
-// onOff registers a flag and the one that takes it back.
-func onOff(cmd *cobra.Command, flag *bool, name, on, off string) {
+// registerNegatable registers a flag and the one that takes it back.
+func registerNegatable(cmd *cobra.Command, flag *bool, name, on, off string) {
 	flags := cmd.Flags()
 	flags.BoolVar(flag, name, *flag, on)
-	flags.Var(negated{flag}, "no-"+name, off)
+	flags.Var(negatedValue{flag}, "no-"+name, off)
 	flags.Lookup("no-" + name).NoOptDefVal = "true"
 }
 

@@ -63,7 +63,7 @@ func requestedFormat(cmd *cobra.Command, args []string, err error) string {
 	format := ""
 	if flags.Changed("format") {
 		format = flags.Lookup("format").Value.String()
-	} else if _, unread := errors.AsType[*usageError](err); unread {
+	} else if _, unparsed := errors.AsType[*usageError](err); unparsed {
 		format = formatIn(args)
 	}
 	format = strings.ToLower(format)

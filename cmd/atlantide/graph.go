@@ -29,7 +29,7 @@ const (
 var graphForms = []string{graphMermaid, graphDOT, graphSVG}
 
 func newGraph(a *app) *cobra.Command {
-	config, place := &configFlags{}, &stateFlags{}
+	config, stateOptions := &configFlags{}, &stateFlags{}
 	var form, to string
 	var withPlan bool
 	cmd := &cobra.Command{
@@ -41,14 +41,14 @@ func newGraph(a *app) *cobra.Command {
 
 		DisableFlagsInUseLine: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if place.path != "" && !withPlan {
+			if stateOptions.path != "" && !withPlan {
 				return model.Errorf(model.AtlantideError, model.ClassUser, "--state is what a plan compares with; give --plan as well")
 			}
 			render, ok := renderings[strings.ToLower(form)]
 			if !ok {
 				return notOneOf("--format", form, graphForms)
 			}
-			w, e, err := a.projects.subject(cmd, config, args)
+			w, e, err := a.projects.load(cmd, config, args)
 			if err != nil {
 				return err
 			}
@@ -57,7 +57,7 @@ func newGraph(a *app) *cobra.Command {
 			var marks map[string]graph.Mark
 			var refused error
 			if withPlan {
-				if marks, refused = planMarks(cmd.Context(), a, w, e, place); marks == nil {
+				if marks, refused = planMarks(cmd.Context(), a, w, e, stateOptions); marks == nil {
 					return refused
 				}
 			}
@@ -65,7 +65,7 @@ func newGraph(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := deliverGraph(a.Console, w, e, text, to, cmd.Flags().Changed("output")); err != nil {
+			if err := writeGraph(a.Console, w, e, text, to, cmd.Flags().Changed("output")); err != nil {
 				return err
 			}
 			return refused
@@ -74,7 +74,7 @@ func newGraph(a *app) *cobra.Command {
 	config.register(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&form, "format", graphMermaid, "print as `FORMAT`: "+strings.Join(graphForms, ", "))
-	place.register(cmd)
+	stateOptions.register(cmd)
 	flags.BoolVar(&withPlan, "plan", false, "colour what a plan would create, update, replace or delete; secrets are not looked up")
 	flags.StringVarP(&to, "output", "o", "", "write to `FILE` (default standard output)")
 	completeFrom(cmd, "format", func() []string { return graphForms })
@@ -103,8 +103,8 @@ func (w *workspace) render(ctx context.Context, e *evaluated, marks map[string]g
 }
 
 // planMarks are what a plan would do. Of a plan that is refused they come beside the error.
-func planMarks(ctx context.Context, a *app, w *workspace, e *evaluated, place *stateFlags) (map[string]graph.Mark, error) {
-	at, err := a.states.target(ctx, w.Project, place, a.Err)
+func planMarks(ctx context.Context, a *app, w *workspace, e *evaluated, stateOptions *stateFlags) (map[string]graph.Mark, error) {
+	at, err := a.states.target(ctx, w.Project, stateOptions, a.Err)
 	if err != nil {
 		return nil, err
 	}
@@ -116,8 +116,8 @@ func planMarks(ctx context.Context, a *app, w *workspace, e *evaluated, place *s
 	return engine.Marks(p.Plan), p.Refused
 }
 
-// deliverGraph prints a text, or puts it into the file that was asked for.
-func deliverGraph(con *terminal.Console, w *workspace, e *evaluated, text []byte, to string, toFile bool) error {
+// writeGraph prints a text, or puts it into the file that was asked for.
+func writeGraph(con *terminal.Console, w *workspace, e *evaluated, text []byte, to string, toFile bool) error {
 	if !toFile {
 		_, err := con.Out.Write(text)
 		return err

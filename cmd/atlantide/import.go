@@ -20,7 +20,7 @@ type importCommand struct {
 
 	config configFlags
 	file   string
-	place  stateFlags
+	state  stateFlags
 	format formatFlags
 
 	node, external, idField string
@@ -44,7 +44,7 @@ func newImport(a *app) *cobra.Command {
 	flags := cmd.Flags()
 	c.config.register(cmd)
 	flags.StringVarP(&c.file, "config", "c", "", "the `CONFIG` that declares it (default config of "+project.FileName+")")
-	c.place.registerLocking(cmd)
+	c.state.registerLocking(cmd)
 	flags.StringVar(&c.idField, "id-field", "", "the `FIELD` that EXTERNAL_ID is the value of, if not the type's own")
 	flags.BoolVar(&c.dryRun, "dry-run", false, "say what would be imported; takes no lock and writes nothing")
 	flags.BoolVar(&c.force, "force", false, "also what is recorded already; its row is written anew")
@@ -54,8 +54,8 @@ func newImport(a *app) *cobra.Command {
 	return cmd
 }
 
-// take reads the arguments.
-func (c *importCommand) take(args []string) error {
+// parseArgs reads the arguments.
+func (c *importCommand) parseArgs(args []string) error {
 	for i, to := range []*string{&c.node, &c.external} {
 		if i >= len(args) {
 			break
@@ -71,14 +71,14 @@ func (c *importCommand) take(args []string) error {
 }
 
 func (c *importCommand) importResources(cmd *cobra.Command, args []string) error {
-	if err := c.take(args); err != nil {
+	if err := c.parseArgs(args); err != nil {
 		return err
 	}
 	var config []string
 	if cmd.Flags().Changed("config") {
 		config = []string{c.file}
 	}
-	w, e, err := c.projects.subject(cmd, &c.config, config)
+	w, e, err := c.projects.load(cmd, &c.config, config)
 	if err != nil {
 		return err
 	}
@@ -87,8 +87,8 @@ func (c *importCommand) importResources(cmd *cobra.Command, args []string) error
 }
 
 func (c *importCommand) importInto(ctx context.Context, w *workspace, e *evaluated) error {
-	told := c.Messages(c.format.json)
-	at, err := c.states.target(ctx, w.Project, &c.place, told)
+	messages := c.Messages(c.format.json)
+	at, err := c.states.target(ctx, w.Project, &c.state, messages)
 	if err != nil {
 		return err
 	}
@@ -96,14 +96,14 @@ func (c *importCommand) importInto(ctx context.Context, w *workspace, e *evaluat
 	if err := c.runs.configure(w.engine, w.Project, at.settings, 0); err != nil {
 		return err
 	}
-	at.banner(told)
-	diagnostic.PrintWarnings(told, e.Warnings...)
-	known, err := session(w.Project, at.given)
+	at.printBanner(messages)
+	diagnostic.PrintWarnings(messages, e.Warnings...)
+	session, err := newSecretSession(w.Project, at.database)
 	if err != nil {
 		return err
 	}
 	request := engine.ImportRequest{
-		Compilation: e.Compilation, Place: at.WithSecrets(known), Owner: at.owner(), Access: ambientAccess,
+		Compilation: e.Compilation, Place: at.WithSecrets(session), Owner: at.owner(), Access: ambientAccess,
 		Node: c.node, ExternalID: c.external, IDField: c.idField, DryRun: c.dryRun, Force: c.force, AllowDrift: c.allowDrift,
 	}
 	if c.node == "" {

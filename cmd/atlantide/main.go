@@ -28,34 +28,34 @@ func main() {
 		signal.Notify(signals, syscall.SIGHUP)
 	}
 	ctx, cancel := context.WithCancelCause(context.Background())
-	go interrupts(signals, func() { cancel(nil) }, os.Stderr, os.Exit)
+	go handleInterrupts(signals, func() { cancel(nil) }, os.Stderr, os.Exit)
 	// A write to a pipe without a reader would end the process at once, in the middle of a run.
-	unread := make(chan os.Signal, 1)
-	signal.Notify(unread, syscall.SIGPIPE)
+	brokenPipe := make(chan os.Signal, 1)
+	signal.Notify(brokenPipe, syscall.SIGPIPE)
 	go func() {
-		<-unread
-		cancel(errUnread)
+		<-brokenPipe
+		cancel(errBrokenPipe)
 	}()
 	code := run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 	signal.Stop(signals)
 	os.Exit(code)
 }
 
-// interrupts ends the command on the first signal, which may take a while: what a run did
+// handleInterrupts ends the command on the first signal, which may take a while: what a run did
 // is undone and recorded. The second one ends the process at once (EX-36).
-func interrupts(signals <-chan os.Signal, cancel context.CancelFunc, told io.Writer, exit func(int)) {
+func handleInterrupts(signals <-chan os.Signal, cancel context.CancelFunc, stderr io.Writer, exit func(int)) {
 	<-signals
-	fmt.Fprintln(told, "interrupted: stopping; a second interrupt leaves at once")
+	fmt.Fprintln(stderr, "interrupted: stopping; a second interrupt leaves at once")
 	cancel()
 	<-signals
-	fmt.Fprintln(told, "interrupted again: leaving at once; the state says what a run had in flight, and its lock ends by itself")
+	fmt.Fprintln(stderr, "interrupted again: leaving at once; the state says what a run had in flight, and its lock ends by itself")
 	exit(exitInterrupted)
 }
 
 // run is the whole command with its exit code.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	a := newApp(stdin, stdout, stderr)
-	args = twoDashes(args)
+	args = expandVarFlag(args)
 	root := newRoot(a)
 	root.SetArgs(args)
 	root.SetIn(stdin)
@@ -71,8 +71,8 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	return a.fail(ctx, cmd, args, err)
 }
 
-// twoDashes writes the documented short form "-var" as the long flag that it is.
-func twoDashes(args []string) []string {
+// expandVarFlag writes the documented short form "-var" as the long flag that it is.
+func expandVarFlag(args []string) []string {
 	out := make([]string, len(args))
 	for i, arg := range args {
 		if arg == "--" {

@@ -148,8 +148,8 @@ func TestDebugEnvironment(t *testing.T) {
 	}
 }
 
-func TestTwoDashes(t *testing.T) {
-	got := twoDashes([]string{"validate", "-var", "a=1", "-var=b=2", "-e", "dev", "--", "-var"})
+func TestExpandVarFlag(t *testing.T) {
+	got := expandVarFlag([]string{"validate", "-var", "a=1", "-var=b=2", "-e", "dev", "--", "-var"})
 	want := []string{"validate", "--var", "a=1", "--var=b=2", "-e", "dev", "--", "-var"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

@@ -75,7 +75,7 @@ func (m *runMonitor) configure(e *engine.Engine, p *project.Project, settings pr
 	}
 	e.Parallelism, e.NodeTimeout = parallelism, settings.NodeTimeout
 	e.Now, e.NewID = time.Now, uuid.NewString
-	e.Events = m.runEvent
+	e.Events = m.logEvent
 	return nil
 }
 
@@ -90,12 +90,12 @@ func (m *runMonitor) watch(e *engine.Engine, p *plan.Plan) {
 	line := progress.New(m.Err, pending)
 	e.Events = func(event apply.Event) {
 		line.Handle(event)
-		m.runEvent(event)
+		m.logEvent(event)
 	}
 }
 
-// runEvent logs what happens in a run (cli.md 18).
-func (m *runMonitor) runEvent(e apply.Event) {
+// logEvent logs what happens in a run (cli.md 18).
+func (m *runMonitor) logEvent(e apply.Event) {
 	fields := []zap.Field{zap.String("run_id", e.RunID)}
 	if e.NodeID != "" {
 		fields = append(fields, zap.String("node_id", e.NodeID))

@@ -22,7 +22,7 @@ import (
 type outputCommand struct {
 	*app
 
-	place  stateFlags
+	state  stateFlags
 	format formatFlags
 	stack  string
 	reveal bool
@@ -53,8 +53,8 @@ func newOutput(a *app) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.SortFlags = false
-	c.place.register(cmd)
-	flags.Var(needed{&c.stack}, "stack", "only outputs of the stack `NAME`")
+	c.state.register(cmd)
+	flags.Var(nonEmptyValue{&c.stack}, "stack", "only outputs of the stack `NAME`")
 	flags.BoolVarP(&c.reveal, "reveal", "r", false, "print sensitive values as plain text")
 	c.format.register(cmd, formatText, formatJSON, report.FormatShell, report.FormatDotenv, report.FormatGitHub)
 	return cmd
@@ -74,17 +74,17 @@ func (c *outputCommand) output(ctx context.Context, flags *pflag.FlagSet, args [
 	if err != nil {
 		return err
 	}
-	told := c.Err
+	messages := c.Err
 	if format == formatText && c.name == "" {
-		told = c.Out
+		messages = c.Out
 	}
-	at, err := c.states.target(ctx, p, &c.place, told)
+	at, err := c.states.target(ctx, p, &c.state, messages)
 	if err != nil {
 		return err
 	}
 	defer at.close()
 	if c.name == "" {
-		at.banner(told)
+		at.printBanner(messages)
 	}
 	snapshot, err := at.Load(ctx)
 	if err != nil {
@@ -179,11 +179,11 @@ func (c *outputCommand) values(p *project.Project, at *target, outputs map[strin
 		case shown[i].Hidden:
 			shown[i].Value = report.Sensitive
 		case locked:
-			known, err := session(p, at.given)
+			session, err := newSecretSession(p, at.database)
 			if err != nil {
 				return nil, err
 			}
-			if shown[i].Value, err = known.Unseal(out.Value, key, ""); err != nil {
+			if shown[i].Value, err = session.Unseal(out.Value, key, ""); err != nil {
 				return nil, model.Errorf(model.SecretsError, model.ClassUser, "the output '%s' cannot be revealed: %w", sourcetree.Shown(key), err)
 			}
 		}

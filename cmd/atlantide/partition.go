@@ -73,5 +73,5 @@ func stackText(p *state.Partition) string {
 
 // registerStack is for a command that can do without the lock.
 func (f *stateFlags) registerStack(cmd *cobra.Command) {
-	cmd.Flags().Var(needed{&f.stack}, "stack", "read the Stack `NAMESPACE/NAME` from an operator's database")
+	cmd.Flags().Var(nonEmptyValue{&f.stack}, "stack", "read the Stack `NAMESPACE/NAME` from an operator's database")
 }

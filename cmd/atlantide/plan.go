@@ -11,7 +11,7 @@ type planCommand struct {
 	*app
 
 	config   configFlags
-	place    stateFlags
+	state    stateFlags
 	options  planFlags
 	view     planView
 	format   formatFlags
@@ -31,7 +31,7 @@ func newPlan(a *app) *cobra.Command {
 		RunE:                  func(cmd *cobra.Command, args []string) error { return c.showPlan(cmd, args) },
 	}
 	c.config.register(cmd)
-	c.place.register(cmd)
+	c.state.register(cmd)
 	c.options.register(cmd)
 	c.options.registerOnFailure(cmd)
 	c.view.register(cmd)
@@ -47,7 +47,7 @@ func (c *planCommand) showPlan(cmd *cobra.Command, args []string) error {
 	if err := c.view.check(c.format.json); err != nil {
 		return err
 	}
-	given, err := argument(args)
+	given, err := configArgument(args)
 	if err != nil {
 		return err
 	}
@@ -56,18 +56,18 @@ func (c *planCommand) showPlan(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer w.Close()
-	at, err := c.states.target(cmd.Context(), w.Project, &c.place, c.Messages(c.format.json))
+	at, err := c.states.target(cmd.Context(), w.Project, &c.state, c.Messages(c.format.json))
 	if err != nil {
 		return err
 	}
 	defer at.close()
 	stop := at.preload(cmd.Context())
 	defer stop()
-	e, err := w.subject(cmd.Context(), &c.config, cmd.Flags(), given)
+	e, err := w.load(cmd.Context(), &c.config, cmd.Flags(), given)
 	if err != nil {
 		return err
 	}
-	at.banner(c.Messages(c.format.json))
+	at.printBanner(c.Messages(c.format.json))
 	p, err := w.plan(cmd.Context(), e, &c.options, at)
 	if p == nil {
 		return err

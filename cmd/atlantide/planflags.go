@@ -24,7 +24,7 @@ const (
 )
 
 func (o *planFlags) register(cmd *cobra.Command) {
-	o.narrow(cmd)
+	o.registerSelection(cmd)
 	o.onFailure = plan.OnFailureRollback
 	cmd.Flags().StringVar(&o.secrets, "secrets", secretsCheck, "look every secret up (`MODE` check), or none (skip): that needs no key and no credentials, and gives no digest")
 	completeFrom(cmd, "secrets", func() []string { return []string{secretsCheck, secretsSkip} })
@@ -36,8 +36,8 @@ func (o *planFlags) registerOnFailure(cmd *cobra.Command) {
 	completeFrom(cmd, "on-failure", func() []string { return []string{plan.OnFailureRollback, plan.OnFailureHalt} })
 }
 
-// narrow registers what selects of a config.
-func (o *planFlags) narrow(cmd *cobra.Command) {
+// registerSelection registers what selects of a config.
+func (o *planFlags) registerSelection(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringArrayVarP(&o.targets, "target", "t", nil, "plan only what `PATTERN` matches, and all that it depends on; repeatable")
 	flags.StringArrayVar(&o.replace, "replace", nil, "replace what `PATTERN` matches, whatever it looks like; repeatable")

@@ -41,10 +41,10 @@ func (w *workspace) plan(ctx context.Context, e *evaluated, o *planFlags, at *ta
 	}
 	result := &planned{Preview: report.Preview{State: at.Label, Diagnostics: e.Warnings}, source: e}
 	if !request.SkipSecrets {
-		if result.session, err = session(w.Project, at.given); err != nil {
+		if result.session, err = newSecretSession(w.Project, at.database); err != nil {
 			return nil, err
 		}
-		if err := fits(result.session, snapshot); err != nil {
+		if err := requireInstallKey(result.session, snapshot); err != nil {
 			return nil, err
 		}
 		request.Secrets = result.session
@@ -56,13 +56,13 @@ func (w *workspace) plan(ctx context.Context, e *evaluated, o *planFlags, at *ta
 	if result.Plan == nil {
 		return nil, err
 	}
-	if result.session != nil && keyed(snapshot) {
-		if err := opens(result.session, snapshot); err != nil {
+	if result.session != nil && needsInstallKey(snapshot) {
+		if err := verifyInstallKey(result.session, snapshot); err != nil {
 			result.Warnings = append(result.Warnings, "the install key does not open the state: "+err.Error())
 		}
 	}
 	if result.Refused = err; err == nil {
-		result.Refused = denied(result.Plan)
+		result.Refused = policyError(result.Plan)
 	}
 	if len(result.Unconfirmed()) > 0 {
 		if result.LockHolder, err = at.holder(ctx); err != nil {
@@ -72,9 +72,9 @@ func (w *workspace) plan(ctx context.Context, e *evaluated, o *planFlags, at *ta
 	return result, nil
 }
 
-// denied is the error of a plan that a mandatory policy objects to, nil for any other; a
+// policyError is the error of a plan that a mandatory policy objects to, nil for any other; a
 // denial beats pending changes (cli.md 9). The plan says what each of them objects to.
-func denied(p *plan.Plan) error {
+func policyError(p *plan.Plan) error {
 	if !p.Blocked {
 		return nil
 	}
@@ -97,15 +97,15 @@ func (p *planned) exit(detailed bool) error {
 	return nil
 }
 
-var wholeDigest = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
+var digestPattern = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
-// expected refuses another plan than the one of a digest before anybody is asked; it is
+// checkDigest refuses another plan than the one of a digest before anybody is asked; it is
 // compared again under the lock. look is the command that shows the plan.
-func (p *planned) expected(digest, look string) error {
+func (p *planned) checkDigest(digest, showCommand string) error {
 	if digest == "" {
 		return nil
 	}
-	if !wholeDigest.MatchString(digest) {
+	if !digestPattern.MatchString(digest) {
 		return model.Errorf(model.AtlantideError, model.ClassUser, "--expect takes a whole digest, 'sha256:' and 64 hex digits as plan prints it, not '%s'", sourcetree.Shown(digest))
 	}
 	now, err := p.ChangesetDigest()
@@ -115,7 +115,7 @@ func (p *planned) expected(digest, look string) error {
 	if now == digest {
 		return nil
 	}
-	return model.Errorf(model.PlanDriftError, model.ClassUser, "the plan is not the expected one: its digest is %s; nothing was done, look at it with `%s`", now, look)
+	return model.Errorf(model.PlanDriftError, model.ClassUser, "the plan is not the expected one: its digest is %s; nothing was done, look at it with `%s`", now, showCommand)
 }
 
 // printPlan prints a plan, and returns an error if it is refused.

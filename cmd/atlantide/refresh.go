@@ -19,7 +19,7 @@ import (
 type refreshCommand struct {
 	*app
 
-	place  stateFlags
+	state  stateFlags
 	run    runFlags
 	format formatFlags
 
@@ -40,7 +40,7 @@ func newRefresh(a *app) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.SortFlags = false
-	c.place.registerLocking(cmd)
+	c.state.registerLocking(cmd)
 	flags.BoolVar(&c.write, "write", false, "record what is found, under the lock: what differs is planned again")
 	flags.BoolVar(&c.prune, "prune", false, "with --write, forget resources that are gone, rather than keep their rows to be planned again")
 	c.run.registerParallelism(cmd)
@@ -72,15 +72,15 @@ func (c *refreshCommand) refresh(ctx context.Context) error {
 }
 
 func (c *refreshCommand) refreshIn(ctx context.Context, w *workspace) error {
-	at, err := c.states.target(ctx, w.Project, &c.place, c.Messages(c.format.json))
+	at, err := c.states.target(ctx, w.Project, &c.state, c.Messages(c.format.json))
 	if err != nil {
 		return err
 	}
 	defer at.close()
-	if err := c.runs.configure(w.engine, w.Project, at.settings, c.run.most); err != nil {
+	if err := c.runs.configure(w.engine, w.Project, at.settings, c.run.limit); err != nil {
 		return err
 	}
-	at.banner(c.Messages(c.format.json))
+	at.printBanner(c.Messages(c.format.json))
 	snapshot, err := at.Load(ctx)
 	if err != nil {
 		return err
@@ -112,12 +112,12 @@ func (c *refreshCommand) read(ctx context.Context, w *workspace, at *target, sna
 	if len(snapshot.Rows) == 0 {
 		return &apply.Drift{Nodes: []apply.NodeDrift{}}, nil
 	}
-	known, err := session(w.Project, at.given)
+	session, err := newSecretSession(w.Project, at.database)
 	if err != nil {
 		return nil, err
 	}
 	drift, err := w.engine.Refresh(ctx, engine.RefreshRequest{
-		Snapshot: snapshot, Source: w.tree, Place: at.WithSecrets(known), Owner: at.owner(), Access: ambientAccess,
+		Snapshot: snapshot, Source: w.tree, Place: at.WithSecrets(session), Owner: at.owner(), Access: ambientAccess,
 		Write: c.write, Prune: c.prune,
 	})
 	if drift == nil && c.write && ctx.Err() != nil && !model.IsKind(err, model.InterruptedRunError) {

@@ -52,11 +52,11 @@ func newRoot(a *app) *cobra.Command {
 		if errors.Is(err, errVersion) {
 			return errVersion
 		}
-		return &usageError{cmd, misplaced(root, cmd, err)}
+		return &usageError{cmd, explainUnknownFlag(root, cmd, err)}
 	})
 	root.SetUsageTemplate(usageTemplate)
 	a.globals.register(root)
-	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error { return a.begin(cmd, root.Flags()) }
+	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error { return a.applyGlobals(cmd, root.Flags()) }
 	root.CompletionOptions.DisableDefaultCmd = true
 	root.SetHelpCommand(newHelp())
 	root.AddCommand(
@@ -84,11 +84,11 @@ func (g *globalOptions) register(root *cobra.Command) {
 	completeFrom(root, "log-format", func() []string { return logFormats })
 }
 
-// begin takes the global options before a command runs.
-func (a *app) begin(cmd *cobra.Command, flags *pflag.FlagSet) error {
+// applyGlobals takes the global options before a command runs.
+func (a *app) applyGlobals(cmd *cobra.Command, flags *pflag.FlagSet) error {
 	g := a.globals
 	if !flags.Changed("debug") {
-		on, err := truth(os.Getenv(envDebug))
+		on, err := parseBool(os.Getenv(envDebug))
 		if err != nil {
 			return &usageError{cmd, fmt.Errorf("%s: %w", envDebug, err)}
 		}
@@ -117,8 +117,8 @@ func (versionFlag) String() string   { return "" }
 func (versionFlag) Type() string     { return "bool" }
 func (versionFlag) Set(string) error { return errVersion }
 
-// truth reads a flag of the environment.
-func truth(text string) (bool, error) {
+// parseBool reads a flag of the environment.
+func parseBool(text string) (bool, error) {
 	switch strings.ToLower(text) {
 	case "1", "t", "true", "y", "yes", "on":
 		return true, nil

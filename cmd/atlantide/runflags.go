@@ -19,18 +19,18 @@ type runFlags struct {
 
 	expect      string
 	parallelism string
-	most        int // what parallelism says; 0 = not given
+	limit       int // what parallelism says; 0 = not given
 }
 
 func (f *runFlags) register(cmd *cobra.Command) {
 	f.confirmFlags.register(cmd)
 	flags := cmd.Flags()
-	flags.Var(needed{&f.expect}, "expect", "run only the plan of this `DIGEST`, as it is printed above the question, here or elsewhere")
+	flags.Var(nonEmptyValue{&f.expect}, "expect", "run only the plan of this `DIGEST`, as it is printed above the question, here or elsewhere")
 	f.registerParallelism(cmd)
 }
 
 func (f *runFlags) registerParallelism(cmd *cobra.Command) {
-	cmd.Flags().VarP(needed{&f.parallelism}, "parallelism", "p", "at most `N` provider operations at once (default parallelism of "+project.FileName+", else 4 a processor, at most 32)")
+	cmd.Flags().VarP(nonEmptyValue{&f.parallelism}, "parallelism", "p", "at most `N` provider operations at once (default parallelism of "+project.FileName+", else 4 a processor, at most 32)")
 }
 
 func (f *runFlags) check() error {
@@ -41,20 +41,20 @@ func (f *runFlags) check() error {
 	if err != nil || n < 1 || n > project.MaxParallelism {
 		return model.Errorf(model.AtlantideError, model.ClassUser, "--parallelism must be from 1 to %d, not '%s'", project.MaxParallelism, sourcetree.Shown(f.parallelism))
 	}
-	f.most = n
+	f.limit = n
 	return nil
 }
 
-// moved explains a plan that became another one between the question and the lock, to
+// explainPlanDrift explains a plan that became another one between the question and the lock, to
 // somebody who expected none in particular.
-func (f *runFlags) moved(err error) error {
+func (f *runFlags) explainPlanDrift(err error) error {
 	e, ok := errors.AsType[*model.Error](err)
 	if !ok || e.Kind != model.PlanDriftError || f.expect != "" {
 		return err
 	}
-	told := *e
-	told.Hint = "the state was written since the plan was shown, perhaps by a run that is still at work: `atlantide state unlock` lists who holds the lock"
-	return &told
+	hinted := *e
+	hinted.Hint = "the state was written since the plan was shown, perhaps by a run that is still at work: `atlantide state unlock` lists who holds the lock"
+	return &hinted
 }
 
 // confirmFlags are those of every command that asks before it changes something.

@@ -27,7 +27,7 @@ func newSecret(a *app) *cobra.Command {
 		Long: "Keep secrets in the project's encrypted store, which the provider '" + secrets.KeyfileName + "' reads. All of these commands\n" +
 			"work on that store, whatever [secrets] provider says.",
 	}
-	onlyGroups(cmd)
+	makeGroup(cmd)
 	cmd.AddCommand(newSecretSet(a), newSecretGet(a), newSecretList(a), newSecretRm(a))
 	return cmd
 }

@@ -14,10 +14,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/providers/aws/ssm"
 )
 
-// session is the secrets that one run may read; given is the local database that it was
+// newSecretSession is the secrets that one run may read; given is the local database that it was
 // told, which they lie beside. It makes no key.
-func session(p *project.Project, given string) (*secrets.Session, error) {
-	settings, err := p.Secrets(given, os.Getenv)
+func newSecretSession(p *project.Project, database string) (*secrets.Session, error) {
+	settings, err := p.Secrets(database, os.Getenv)
 	if err != nil {
 		return nil, err
 	}
@@ -39,13 +39,13 @@ func secretProviders(s project.Secrets) ([]secrets.Provider, error) {
 	if err != nil {
 		return nil, err
 	}
-	here := []secrets.Provider{keyfile(s), env}
+	available := []secrets.Provider{keyfile(s), env}
 	switch s.Provider {
 	case "", secrets.KeyfileName, secrets.EnvName:
-		return here, nil
+		return available, nil
 	case ssm.Name:
-		there, err := ssm.FromOptions(ssm.Options(s.SSM))
-		return append(here, there), err
+		parameterStore, err := ssm.FromOptions(ssm.Options(s.SSM))
+		return append(available, parameterStore), err
 	}
 	return nil, model.Errorf(model.SecretsError, model.ClassUser, "there is no secret provider '%s'; known: %s, %s, %s",
 		sourcetree.Shown(s.Provider), secrets.EnvName, secrets.KeyfileName, ssm.Name)
@@ -55,18 +55,18 @@ func keyfile(s project.Secrets) *secrets.Keyfile {
 	return &secrets.Keyfile{Path: s.Store, Keys: secrets.KeyFile{Path: s.Key}}
 }
 
-// fits refuses to go on without the install key that a state was written with: a run would
+// requireInstallKey refuses to go on without the install key that a state was written with: a run would
 // make another one, and what the state holds of the first would open no more (cli.md 13).
-func fits(s *secrets.Session, recorded *state.Snapshot) error {
-	if !keyed(recorded) {
+func requireInstallKey(s *secrets.Session, recorded *state.Snapshot) error {
+	if !needsInstallKey(recorded) {
 		return nil
 	}
 	_, err := s.Digest("", "")
 	return err
 }
 
-// opens tries the key on everything that is sealed: a key that is there may be another one.
-func opens(s *secrets.Session, recorded *state.Snapshot) error {
+// verifyInstallKey tries the key on everything that is sealed: a key that is there may be another one.
+func verifyInstallKey(s *secrets.Session, recorded *state.Snapshot) error {
 	for _, row := range recorded.Halves() {
 		for _, field := range slices.Sorted(maps.Keys(row.Outputs)) {
 			if _, err := s.Unseal(row.Outputs[field], row.RowUID, field); err != nil {
@@ -82,8 +82,8 @@ func opens(s *secrets.Session, recorded *state.Snapshot) error {
 	return nil
 }
 
-// keyed reports whether a state has something sealed in it, or a digest that takes the key.
-func keyed(s *state.Snapshot) bool {
+// needsInstallKey reports whether a state has something sealed in it, or a digest that takes the key.
+func needsInstallKey(s *state.Snapshot) bool {
 	for _, row := range s.Halves() {
 		if len(row.SecretDigests) > 0 || model.HoldsSealed(row.Outputs) {
 			return true

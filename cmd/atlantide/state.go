@@ -16,21 +16,21 @@ func newState(a *app) *cobra.Command {
 		Long: "Look at what the state records, keep it, move it, and mend it. None of these commands evaluates a config, calls\n" +
 			"a provider or touches a resource.",
 	}
-	onlyGroups(cmd)
+	makeGroup(cmd)
 	cmd.AddCommand(newStateList(a), newStateShow(a), newStateCheck(a), newStateBackup(a), newStateRestore(a), newStateRm(a),
 		newStateMv(a), newStateMigrate(a), newStateUnlock(a), newStateCompact(a), newStateFsck(a))
 	return cmd
 }
 
-// stateDesk is what a state command works with.
-type stateDesk struct {
+// projectState is what a state command works with.
+type projectState struct {
 	project *project.Project
-	at      *target
+	target  *target
 }
 
 // openState opens the state that a command is about, and names it unless the result is
 // JSON (cli.md 12).
-func (o *stateOpener) openState(ctx context.Context, flags *stateFlags, asJSON bool) (*stateDesk, error) {
+func (o *stateOpener) openState(ctx context.Context, flags *stateFlags, asJSON bool) (*projectState, error) {
 	p, err := o.projects.project()
 	if err != nil {
 		return nil, err
@@ -41,16 +41,16 @@ func (o *stateOpener) openState(ctx context.Context, flags *stateFlags, asJSON b
 	}
 	err = at.choosePartition(ctx, flags.stack)
 	if !asJSON {
-		at.banner(o.Out)
+		at.printBanner(o.Out)
 	}
 	if err != nil {
 		at.close()
 		return nil, err
 	}
-	return &stateDesk{project: p, at: at}, nil
+	return &projectState{project: p, target: at}, nil
 }
 
 // engine is one for work on a state alone: no config is read with it.
-func (d *stateDesk) engine(runs *runMonitor) (*engine.Engine, error) {
-	return runs.stateEngine(d.project, d.at.settings)
+func (ps *projectState) engine(runs *runMonitor) (*engine.Engine, error) {
+	return runs.stateEngine(ps.project, ps.target.settings)
 }

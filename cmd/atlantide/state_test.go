@@ -108,7 +108,7 @@ func (d *desk) recorded() state.Batch {
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	known, err := session(p, "")
+	known, err := newSecretSession(p, "")
 	if err != nil {
 		d.t.Fatal(err)
 	}

@@ -27,7 +27,7 @@ import (
 type stateBackupCommand struct {
 	*app
 
-	place stateFlags
+	state stateFlags
 	force bool
 }
 
@@ -44,8 +44,8 @@ func newStateBackup(a *app) *cobra.Command {
 		RunE:                  func(cmd *cobra.Command, args []string) error { return c.backupState(cmd.Context(), args) },
 	}
 	cmd.Flags().SortFlags = false
-	c.place.registerLocking(cmd)
-	c.place.registerStack(cmd)
+	c.state.registerLocking(cmd)
+	c.state.registerStack(cmd)
 	cmd.Flags().BoolVar(&c.force, "force", false, "replace a file that is there")
 	return cmd
 }
@@ -55,22 +55,22 @@ func (c *stateBackupCommand) backupState(ctx context.Context, args []string) err
 	if err != nil {
 		return err
 	}
-	d, err := c.states.openState(ctx, &c.place, false)
+	ps, err := c.states.openState(ctx, &c.state, false)
 	if err != nil {
 		return err
 	}
-	defer d.at.close()
+	defer ps.target.close()
 	if given != "" {
-		if err := d.snapshotGoes(given); err != nil {
+		if err := ps.checkSnapshotPath(given); err != nil {
 			return err
 		}
 	}
-	e, err := d.engine(c.runs)
+	e, err := ps.engine(c.runs)
 	if err != nil {
 		return err
 	}
-	kept := keeper{path: given, force: c.force}
-	if err := e.BackupState(ctx, d.at.Place, kept.keep); err != nil {
+	kept := snapshotWriter{path: given, force: c.force}
+	if err := e.BackupState(ctx, ps.target.Place, kept.keep); err != nil {
 		return err
 	}
 	return c.Out.Success("kept", fmt.Sprintf("%s of serial %d in %s", report.SnapshotSize(kept.snapshot), kept.snapshot.Serial, safetext.Name(kept.path)))
@@ -89,21 +89,21 @@ func snapshotPath(args []string) (string, error) {
 	return args[0], nil
 }
 
-// snapshotGoes refuses a place that a snapshot must not be written to.
-func (d *stateDesk) snapshotGoes(given string) error {
-	if err := d.project.Stays(model.StateError, "the snapshot", given); err != nil {
+// checkSnapshotPath refuses a place that a snapshot must not be written to.
+func (ps *projectState) checkSnapshotPath(given string) error {
+	if err := ps.project.Stays(model.StateError, "the snapshot", given); err != nil {
 		return err
 	}
-	return d.refuseOwn(given)
+	return ps.refuseProjectFile(given)
 }
 
-// refuseOwn refuses a file that the project cannot do without: --force is about snapshots.
-func (d *stateDesk) refuseOwn(path string) error {
-	own := []string{d.project.File}
-	if database := d.at.settings.Path; database != "" {
+// refuseProjectFile refuses a file that the project cannot do without: --force is about snapshots.
+func (ps *projectState) refuseProjectFile(path string) error {
+	own := []string{ps.project.File}
+	if database := ps.target.settings.Path; database != "" {
 		own = append(own, database, database+"-wal", database+"-shm", database+"-journal") // as SQLite names what it keeps beside it
 	}
-	if settings, err := d.project.Secrets(d.at.given, os.Getenv); err == nil {
+	if settings, err := ps.project.Secrets(ps.target.database, os.Getenv); err == nil {
 		own = append(own, settings.Key, settings.Store, settings.Store+".lock")
 	}
 	info, missing := os.Stat(path)
@@ -113,25 +113,25 @@ func (d *stateDesk) refuseOwn(path string) error {
 		}
 		other, err := os.Stat(name)
 		// What is not there yet may be made by the next command, over what lies there then.
-		if d.project.Resolved(name) == d.project.Resolved(path) || missing == nil && err == nil && os.SameFile(info, other) {
+		if ps.project.Resolved(name) == ps.project.Resolved(path) || missing == nil && err == nil && os.SameFile(info, other) {
 			return model.Errorf(model.StateError, model.ClassUser, "%s is a file of the project itself, which a snapshot must not replace; choose another name", sourcetree.Shown(path))
 		}
 	}
 	return nil
 }
 
-// keeper writes the one snapshot of a command.
-type keeper struct {
+// snapshotWriter writes the one snapshot of a command.
+type snapshotWriter struct {
 	path     string // "" = a name by serial and time in the working directory; afterwards the file's
 	force    bool
 	snapshot *state.Snapshot // what was kept; nil = nothing
 }
 
 // keep implements engine.KeepSnapshot.
-func (k *keeper) keep(_ context.Context, s *state.Snapshot) (err error) {
+func (k *snapshotWriter) keep(_ context.Context, s *state.Snapshot) (err error) {
 	path := k.path
 	if path == "" {
-		path, err = writeNamed(s, filepath.Clean, k.force)
+		path, err = writeTimestamped(s, filepath.Clean, k.force)
 	} else {
 		err = snapshot.Write(path, s, k.force)
 	}
@@ -147,7 +147,7 @@ func withBackup(out terminal.Screen, wanted bool, change func(engine.KeepSnapsho
 	if !wanted {
 		return change(nil)
 	}
-	var kept keeper
+	var kept snapshotWriter
 	err := change(kept.keep)
 	if kept.snapshot == nil {
 		return err
@@ -155,10 +155,10 @@ func withBackup(out terminal.Screen, wanted bool, change func(engine.KeepSnapsho
 	return cmp.Or(err, out.Success("kept", "the state in "+safetext.Name(kept.path)))
 }
 
-// writeNamed writes the snapshot under a name of its own; place says where a name lies. Two
+// writeTimestamped writes the snapshot under a name of its own; place says where a name lies. Two
 // of one second and one serial would have the same: the later one takes that of the next
 // second.
-func writeNamed(s *state.Snapshot, place func(name string) string, force bool) (path string, err error) {
+func writeTimestamped(s *state.Snapshot, place func(name string) string, force bool) (path string, err error) {
 	const tries = 60
 	at := time.Now()
 	for i := range tries {

@@ -23,7 +23,7 @@ func newStateCheck(a *app) *cobra.Command {
 		RunE:                  func(cmd *cobra.Command, _ []string) error { return checkState(cmd.Context(), a, probe) },
 	}
 	cmd.Flags().SortFlags = false
-	onOff(cmd, &probe, "probe", "also write a scratch object to the store, where one says more than a look", "write nothing; this is the default")
+	registerNegatable(cmd, &probe, "probe", "also write a scratch object to the store, where one says more than a look", "write nothing; this is the default")
 	return cmd
 }
 
@@ -37,15 +37,15 @@ func checkState(ctx context.Context, a *app, probe bool) error {
 	if err != nil {
 		return err
 	}
-	at.banner(a.Out)
-	d := &stateDesk{project: p, at: at}
-	defer d.at.close()
-	var further []state.Check
+	at.printBanner(a.Out)
+	ps := &projectState{project: p, target: at}
+	defer ps.target.close()
+	var extra []state.Check
 	if probe {
-		further = append(further, state.Check{Name: "conditional writes", Status: state.CheckSkip, Detail: "not applicable: the lock is a row of the database"})
+		extra = append(extra, state.Check{Name: "conditional writes", Status: state.CheckSkip, Detail: "not applicable: the lock is a row of the database"})
 	}
-	further = append(further, d.checkKey(ctx)...)
-	checks, ok := engine.CheckState(ctx, d.at.store, append(further, d.checkSecrets(ctx))...)
+	extra = append(extra, ps.checkKey(ctx)...)
+	checks, ok := engine.CheckState(ctx, ps.target.store, append(extra, ps.checkSecrets(ctx))...)
 	err = report.PrintChecks(a.Out, checks)
 	if err == nil && !ok {
 		err = silentError(exitError)
@@ -55,19 +55,19 @@ func checkState(ctx context.Context, a *app, probe bool) error {
 
 // checkKey is whether the install key is there that the state was written with. Of a state
 // that needs none, or that cannot be read, nothing is said.
-func (d *stateDesk) checkKey(ctx context.Context) []state.Check {
-	snapshot, err := d.at.Load(ctx)
-	if err != nil || !keyed(snapshot) {
+func (ps *projectState) checkKey(ctx context.Context) []state.Check {
+	snapshot, err := ps.target.Load(ctx)
+	if err != nil || !needsInstallKey(snapshot) {
 		return nil
 	}
-	known, err := session(d.project, d.at.given)
+	session, err := newSecretSession(ps.project, ps.target.database)
 	if err != nil {
 		return nil // the check of the secrets says it
 	}
 	c := state.Check{Name: "install key", Status: state.CheckOK, Detail: "the state holds what only it opens"}
-	err = fits(known, snapshot)
+	err = requireInstallKey(session, snapshot)
 	if err == nil {
-		err = opens(known, snapshot)
+		err = verifyInstallKey(session, snapshot)
 	}
 	if err != nil {
 		c.Status, c.Detail = state.CheckFail, "the state holds what only it opens: "+err.Error()
@@ -77,15 +77,15 @@ func (d *stateDesk) checkKey(ctx context.Context) []state.Check {
 
 // checkSecrets is how the provider is that answers for a handle which names none. Settings
 // that cannot be read are a failure like any other (RF-27).
-func (d *stateDesk) checkSecrets(ctx context.Context) state.Check {
-	known, err := session(d.project, d.at.given)
+func (ps *projectState) checkSecrets(ctx context.Context) state.Check {
+	session, err := newSecretSession(ps.project, ps.target.database)
 	if err != nil {
 		c := state.Check{Name: "secrets", Status: state.CheckFail, Detail: err.Error()}
-		if settings, err := d.project.Secrets(d.at.given, os.Getenv); err == nil && settings.Provider != "" {
+		if settings, err := ps.project.Secrets(ps.target.database, os.Getenv); err == nil && settings.Provider != "" {
 			c.Name += ": " + settings.Provider
 		}
 		return c
 	}
-	c := known.Check(ctx)
+	c := session.Check(ctx)
 	return state.Check{Name: c.Name, Status: c.Status, Detail: c.Detail}
 }

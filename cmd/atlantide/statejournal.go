@@ -36,12 +36,12 @@ func newStateFsck(a *app) *cobra.Command {
 }
 
 func withoutJournal(ctx context.Context, a *app, what string) error {
-	d, err := a.states.openState(ctx, &stateFlags{}, false)
+	ps, err := a.states.openState(ctx, &stateFlags{}, false)
 	if err != nil {
 		return err
 	}
-	defer d.at.close()
-	return refuseNoJournal(d.at.Label, what)
+	defer ps.target.close()
+	return refuseNoJournal(ps.target.Label, what)
 }
 
 // refuseNoJournal ends what only a state with a journal can do (RF-29, RF-30).

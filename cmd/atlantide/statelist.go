@@ -10,7 +10,7 @@ import (
 )
 
 func newStateList(a *app) *cobra.Command {
-	place, format := &stateFlags{}, &formatFlags{}
+	stateOptions, format := &stateFlags{}, &formatFlags{}
 	cmd := &cobra.Command{
 		Use:   "list [OPTIONS]",
 		Short: "List what is recorded",
@@ -18,28 +18,30 @@ func newStateList(a *app) *cobra.Command {
 		Args:  arguments(0),
 
 		DisableFlagsInUseLine: true,
-		RunE:                  func(cmd *cobra.Command, _ []string) error { return listState(cmd.Context(), a, place, format.json) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return listState(cmd.Context(), a, stateOptions, format.json)
+		},
 	}
 	cmd.Flags().SortFlags = false
-	place.register(cmd)
-	place.registerStack(cmd)
+	stateOptions.register(cmd)
+	stateOptions.registerStack(cmd)
 	format.registerJSON(cmd)
 	return cmd
 }
 
-func listState(ctx context.Context, a *app, place *stateFlags, asJSON bool) error {
-	d, err := a.states.openState(ctx, place, asJSON)
+func listState(ctx context.Context, a *app, stateOptions *stateFlags, asJSON bool) error {
+	ps, err := a.states.openState(ctx, stateOptions, asJSON)
 	if err != nil {
 		return err
 	}
-	defer d.at.close()
-	snapshot, err := d.at.Load(ctx)
+	defer ps.target.close()
+	snapshot, err := ps.target.Load(ctx)
 	if err != nil {
 		return err
 	}
 	list := engine.ListState(snapshot)
 	if asJSON {
-		return report.PrintNodesJSON(a.Out, list, d.at.Label)
+		return report.PrintNodesJSON(a.Out, list, ps.target.Label)
 	}
 	return report.PrintNodes(a.Out, list)
 }

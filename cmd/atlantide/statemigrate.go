@@ -26,7 +26,7 @@ type stateMigrateCommand struct {
 
 	from, toLocal string
 	force         bool
-	consent       confirmFlags
+	confirm       confirmFlags
 }
 
 func newStateMigrate(a *app) *cobra.Command {
@@ -55,7 +55,7 @@ func newStateMigrate(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&c.from, "from", "", "copy from the local database `PATH` (default that of "+project.FileName+")")
 	cmd.Flags().StringVar(&c.toLocal, "to-local", "", "copy from the remote backend to the local database `PATH`")
 	cmd.Flags().BoolVar(&c.force, "force", false, "replace what the destination has")
-	c.consent.register(cmd)
+	c.confirm.register(cmd)
 	return cmd
 }
 
@@ -74,7 +74,7 @@ func (c *stateMigrateCommand) migrateState(ctx context.Context) error {
 	}
 	defer m.from.close()
 	defer m.to.close()
-	m.from.banner(c.Out)
+	m.from.printBanner(c.Out)
 	fmt.Fprintln(c.Out, c.Out.Styled(terminal.Faint, "   to: "+safetext.Name(m.to.Label)))
 	if err := cmp.Or(m.from.choosePartition(ctx, ""), m.to.choosePartition(ctx, "")); err != nil {
 		return err
@@ -95,7 +95,7 @@ func (c *stateMigrateCommand) migrateState(ctx context.Context) error {
 	if shown.Destination.Nodes > 0 {
 		fmt.Fprintln(c.Out, report.StateSize(shown.Destination)+" of the destination to be replaced; what they stand for is not destroyed")
 	}
-	if err := c.consent.ask(ctx, c.Console, "Copy the state?"); err != nil {
+	if err := c.confirm.ask(ctx, c.Console, "Copy the state?"); err != nil {
 		return err
 	}
 	e, err := c.runs.stateEngine(m.project, m.to.settings)
@@ -163,7 +163,7 @@ func (c *stateMigrateCommand) openMigration(ctx context.Context) (*migration, er
 func printStale(con *terminal.Console, m *migration) {
 	text := safetext.Name(m.from.Label) + " is stale now: what runs on " + safetext.Name(m.to.Label) + " does not change it. "
 	if m.toLocal {
-		text += fmt.Sprintf("%s still names it: put state = %s there in place of [state], or commands go on using it.", safetext.Name(m.project.File), m.inFile(m.localPath))
+		text += fmt.Sprintf("%s still names it: put state = %s there in place of [state], or commands go on using it.", safetext.Name(m.project.File), m.projectFilePath(m.localPath))
 	} else {
 		text += "Keep it until a plan shows no changes, then delete it."
 	}
@@ -173,8 +173,8 @@ func printStale(con *terminal.Console, m *migration) {
 	}
 }
 
-// inFile is a path as the project file has it: from the root where it lies below it.
-func (m *migration) inFile(path string) string {
+// projectFilePath is a path as the project file has it: from the root where it lies below it.
+func (m *migration) projectFilePath(path string) string {
 	path = m.project.Resolved(path)
 	if rel, err := filepath.Rel(m.project.Root, path); err == nil && filepath.IsLocal(rel) {
 		path = rel
@@ -185,25 +185,25 @@ func (m *migration) inFile(path string) string {
 // movedSecrets tells of the files that are looked for elsewhere beside the other side: what
 // is sealed opens with the same key alone.
 func (m *migration) movedSecrets() []string {
-	before, err := m.project.Secrets(m.from.given, os.Getenv)
+	before, err := m.project.Secrets(m.from.database, os.Getenv)
 	if err != nil {
 		return nil
 	}
-	after, err := m.project.Secrets(m.to.given, os.Getenv)
+	after, err := m.project.Secrets(m.to.database, os.Getenv)
 	if err != nil {
 		return nil
 	}
-	var told []string
+	var notes []string
 	for _, f := range []struct{ what, before, after string }{{"install key", before.Key, after.Key}, {"secret store", before.Store, after.Store}} {
 		switch {
 		case f.before == f.after || !isFile(f.before):
 		case isFile(f.after):
-			told = append(told, fmt.Sprintf("the %s %s is used from now on, no more %s; they must be the same", f.what, f.after, f.before))
+			notes = append(notes, fmt.Sprintf("the %s %s is used from now on, no more %s; they must be the same", f.what, f.after, f.before))
 		default:
-			told = append(told, fmt.Sprintf("the %s %s is looked for at %s from now on; copy it there", f.what, f.before, f.after))
+			notes = append(notes, fmt.Sprintf("the %s %s is looked for at %s from now on; copy it there", f.what, f.before, f.after))
 		}
 	}
-	return told
+	return notes
 }
 
 // isFile reports whether there is something that can be read as a file.

@@ -14,9 +14,9 @@ import (
 type stateMvCommand struct {
 	*app
 
-	place   stateFlags
+	state   stateFlags
 	backup  bool
-	consent confirmFlags
+	confirm confirmFlags
 }
 
 func newStateMv(a *app) *cobra.Command {
@@ -33,24 +33,24 @@ func newStateMv(a *app) *cobra.Command {
 		RunE:                  func(cmd *cobra.Command, args []string) error { return c.moveState(cmd.Context(), args[0], args[1]) },
 	}
 	cmd.Flags().SortFlags = false
-	c.place.registerLocking(cmd)
-	onOff(cmd, &c.backup, "backup", "keep the state in a snapshot first", "keep no snapshot")
-	c.consent.register(cmd)
+	c.state.registerLocking(cmd)
+	registerNegatable(cmd, &c.backup, "backup", "keep the state in a snapshot first", "keep no snapshot")
+	c.confirm.register(cmd)
 	return cmd
 }
 
 func (c *stateMvCommand) moveState(ctx context.Context, from, to string) error {
-	d, err := c.states.openState(ctx, &c.place, false)
+	ps, err := c.states.openState(ctx, &c.state, false)
 	if err != nil {
 		return err
 	}
-	defer d.at.close()
-	known, err := session(d.project, d.at.given)
+	defer ps.target.close()
+	session, err := newSecretSession(ps.project, ps.target.database)
 	if err != nil {
 		return err
 	}
-	request := engine.MoveRequest{Place: d.at.WithSecrets(known), From: from, To: to}
-	if request.Preview, err = d.at.Load(ctx); err != nil {
+	request := engine.MoveRequest{Place: ps.target.WithSecrets(session), From: from, To: to}
+	if request.Preview, err = ps.target.Load(ctx); err != nil {
 		return err
 	}
 	move, err := engine.PreviewMove(ctx, request)
@@ -60,10 +60,10 @@ func (c *stateMvCommand) moveState(ctx context.Context, from, to string) error {
 	if err := report.PrintMove(c.Out, from, to, move); err != nil {
 		return err
 	}
-	if err := c.consent.ask(ctx, c.Console, "Move the node?"); err != nil {
+	if err := c.confirm.ask(ctx, c.Console, "Move the node?"); err != nil {
 		return err
 	}
-	e, err := d.engine(c.runs)
+	e, err := ps.engine(c.runs)
 	if err != nil {
 		return err
 	}

@@ -15,9 +15,9 @@ import (
 type stateRestoreCommand struct {
 	*app
 
-	place   stateFlags
+	state   stateFlags
 	force   bool
-	consent confirmFlags
+	confirm confirmFlags
 }
 
 func newStateRestore(a *app) *cobra.Command {
@@ -33,9 +33,9 @@ func newStateRestore(a *app) *cobra.Command {
 		RunE:                  func(cmd *cobra.Command, args []string) error { return c.restoreState(cmd.Context(), args) },
 	}
 	cmd.Flags().SortFlags = false
-	c.place.registerLocking(cmd)
+	c.state.registerLocking(cmd)
 	cmd.Flags().BoolVar(&c.force, "force", false, "restore also over a state that was written since")
-	c.consent.register(cmd)
+	c.confirm.register(cmd)
 	return cmd
 }
 
@@ -44,27 +44,27 @@ func (c *stateRestoreCommand) restoreState(ctx context.Context, args []string) e
 	if err != nil {
 		return err
 	}
-	d, err := c.states.openState(ctx, &c.place, false)
+	ps, err := c.states.openState(ctx, &c.state, false)
 	if err != nil {
 		return err
 	}
-	defer d.at.close()
-	if err := d.project.Stays(model.StateError, "the snapshot", path); err != nil {
+	defer ps.target.close()
+	if err := ps.project.Stays(model.StateError, "the snapshot", path); err != nil {
 		return err
 	}
 	file, err := snapshot.Read(path)
 	if err != nil {
 		return err
 	}
-	e, err := d.engine(c.runs)
+	e, err := ps.engine(c.runs)
 	if err != nil {
 		return err
 	}
-	current, err := d.at.Load(ctx)
+	current, err := ps.target.Load(ctx)
 	if err != nil {
 		return err
 	}
-	if err := d.adopt(ctx, file); err != nil {
+	if err := ps.convertLegacySecrets(ctx, file); err != nil {
 		return err
 	}
 	restore, err := e.PreviewRestore(current, file.Snapshot, c.force)
@@ -74,19 +74,19 @@ func (c *stateRestoreCommand) restoreState(ctx context.Context, args []string) e
 	if err := report.PrintRestore(c.Out, restore, current, file); err != nil {
 		return err
 	}
-	if err := c.consent.ask(ctx, c.Console, "Restore this snapshot?"); err != nil {
+	if err := c.confirm.ask(ctx, c.Console, "Restore this snapshot?"); err != nil {
 		return err
 	}
-	if err := e.RestoreState(ctx, d.at.Place, restore); err != nil {
+	if err := e.RestoreState(ctx, ps.target.Place, restore); err != nil {
 		return err
 	}
 	return c.Out.Success("restored", report.SnapshotSize(file.Snapshot)+" of "+safetext.Name(path)+"; no resource was touched")
 }
 
-// adopt makes a snapshot of release 0.3 ours as far as secrets go (ST-22).
-func (d *stateDesk) adopt(ctx context.Context, file *snapshot.File) error {
+// convertLegacySecrets makes a snapshot of release 0.3 ours as far as secrets go (ST-22).
+func (ps *projectState) convertLegacySecrets(ctx context.Context, file *snapshot.File) error {
 	if file.Version != 1 {
 		return nil
 	}
-	return adopting(d.project, d.at.given)(ctx, file.Snapshot)
+	return legacySecretsConverter(ps.project, ps.target.database)(ctx, file.Snapshot)
 }

@@ -14,9 +14,9 @@ import (
 type stateRmCommand struct {
 	*app
 
-	place         stateFlags
+	state         stateFlags
 	force, backup bool
-	consent       confirmFlags
+	confirm       confirmFlags
 }
 
 func newStateRm(a *app) *cobra.Command {
@@ -32,24 +32,24 @@ func newStateRm(a *app) *cobra.Command {
 		RunE:                  func(cmd *cobra.Command, args []string) error { return c.removeState(cmd.Context(), args) },
 	}
 	cmd.Flags().SortFlags = false
-	c.place.registerLocking(cmd)
+	c.state.registerLocking(cmd)
 	cmd.Flags().BoolVar(&c.force, "force", false, "forget also nodes that prevent_destroy guards")
-	onOff(cmd, &c.backup, "backup", "keep the state in a snapshot first", "keep no snapshot")
-	c.consent.register(cmd)
+	registerNegatable(cmd, &c.backup, "backup", "keep the state in a snapshot first", "keep no snapshot")
+	c.confirm.register(cmd)
 	return cmd
 }
 
 func (c *stateRmCommand) removeState(ctx context.Context, ids []string) error {
-	d, err := c.states.openState(ctx, &c.place, false)
+	ps, err := c.states.openState(ctx, &c.state, false)
 	if err != nil {
 		return err
 	}
-	defer d.at.close()
-	e, err := d.engine(c.runs)
+	defer ps.target.close()
+	e, err := ps.engine(c.runs)
 	if err != nil {
 		return err
 	}
-	current, err := d.at.Load(ctx)
+	current, err := ps.target.Load(ctx)
 	if err != nil {
 		return err
 	}
@@ -60,11 +60,11 @@ func (c *stateRmCommand) removeState(ctx context.Context, ids []string) error {
 	if err := report.PrintRemoval(c.Out, distinct(ids)); err != nil {
 		return err
 	}
-	if err := c.consent.ask(ctx, c.Console, fmt.Sprintf("Forget %d node(s)?", len(rows))); err != nil {
+	if err := c.confirm.ask(ctx, c.Console, fmt.Sprintf("Forget %d node(s)?", len(rows))); err != nil {
 		return err
 	}
 	err = withBackup(c.Out, c.backup, func(keep engine.KeepSnapshot) error {
-		return e.RemoveState(ctx, d.at.Place, current, ids, c.force, keep)
+		return e.RemoveState(ctx, ps.target.Place, current, ids, c.force, keep)
 	})
 	if err != nil {
 		return err

@@ -20,7 +20,7 @@ import (
 type stateShowCommand struct {
 	*app
 
-	place  stateFlags
+	state  stateFlags
 	format formatFlags
 	reveal bool
 }
@@ -36,23 +36,23 @@ func newStateShow(a *app) *cobra.Command {
 		RunE:                  func(cmd *cobra.Command, args []string) error { return c.showState(cmd.Context(), args[0]) },
 	}
 	cmd.Flags().SortFlags = false
-	c.place.register(cmd)
-	c.place.registerStack(cmd)
+	c.state.register(cmd)
+	c.state.registerStack(cmd)
 	c.format.registerJSON(cmd)
 	cmd.Flags().BoolVarP(&c.reveal, "reveal", "r", false, "print sensitive values as plain text")
 	return cmd
 }
 
 func (c *stateShowCommand) showState(ctx context.Context, id string) error {
-	if c.reveal && c.place.stack != "" {
+	if c.reveal && c.state.stack != "" {
 		return model.Errorf(model.SecretsError, model.ClassUser, "the values of a Stack are sealed with the operator's key, which the command line does not have; leave --reveal out")
 	}
-	d, err := c.states.openState(ctx, &c.place, c.format.json)
+	ps, err := c.states.openState(ctx, &c.state, c.format.json)
 	if err != nil {
 		return err
 	}
-	defer d.at.close()
-	snapshot, err := d.at.Load(ctx)
+	defer ps.target.close()
+	snapshot, err := ps.target.Load(ctx)
 	if err != nil {
 		return err
 	}
@@ -60,18 +60,18 @@ func (c *stateShowCommand) showState(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	e, err := d.engine(c.runs)
+	e, err := ps.engine(c.runs)
 	if err != nil {
 		return err
 	}
 	schema := e.Registry.Schemas().Type(row.Type)
 	secrecy := plan.NewSecrecy(e.Registry.Schemas(), nil, snapshot)
-	outputs, err := d.outputs(row, schema, secrecy, c.reveal)
+	outputs, err := ps.outputs(row, schema, secrecy, c.reveal)
 	if err != nil {
 		return err
 	}
 	properties := report.Redact(row.Properties, schema, c.reveal, func(string) bool { return false })
-	document := report.NewStateNode(d.at.Label, id, row, properties, outputs)
+	document := report.NewStateNode(ps.target.Label, id, row, properties, outputs)
 	if c.format.json {
 		return jsondoc.Print(c.Out, document)
 	}
@@ -80,19 +80,19 @@ func (c *stateShowCommand) showState(ctx context.Context, id string) error {
 }
 
 // outputs are those of a row as they are shown; reveal opens what is sealed.
-func (d *stateDesk) outputs(row *state.Row, schema *model.ResourceType, secrecy *plan.Secrecy, reveal bool) (map[string]any, error) {
+func (ps *projectState) outputs(row *state.Row, schema *model.ResourceType, secrecy *plan.Secrecy, reveal bool) (map[string]any, error) {
 	if !reveal {
 		return report.Redact(row.Outputs, schema, false, func(name string) bool {
 			return schema != nil && plan.Derived(schema, name, row.Properties, secrecy.Value)
 		}), nil
 	}
-	known, err := session(d.project, d.at.given)
+	session, err := newSecretSession(ps.project, ps.target.database)
 	if err != nil {
 		return nil, err
 	}
 	opened := make(map[string]any, len(row.Outputs))
 	for _, name := range slices.Sorted(maps.Keys(row.Outputs)) {
-		if opened[name], err = known.Unseal(row.Outputs[name], row.RowUID, name); err != nil {
+		if opened[name], err = session.Unseal(row.Outputs[name], row.RowUID, name); err != nil {
 			return nil, err
 		}
 	}

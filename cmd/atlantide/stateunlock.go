@@ -19,9 +19,9 @@ import (
 type stateUnlockCommand struct {
 	*app
 
-	place   stateFlags
+	state   stateFlags
 	by      engine.HoldSelection
-	consent confirmFlags
+	confirm confirmFlags
 }
 
 func newStateUnlock(a *app) *cobra.Command {
@@ -41,18 +41,18 @@ func newStateUnlock(a *app) *cobra.Command {
 	flags.StringArrayVar(&c.by.Nodes, "node", nil, "break the lock that covers the node `NODE_ID`; repeatable")
 	flags.StringVar(&c.by.Owner, "owner", "", "break the lock of the run `OWNER`")
 	flags.BoolVar(&c.by.All, "all", false, "break every lock of this state")
-	c.place.register(cmd)
-	c.consent.register(cmd)
+	c.state.register(cmd)
+	c.confirm.register(cmd)
 	return cmd
 }
 
 func (c *stateUnlockCommand) unlockState(ctx context.Context) error {
-	d, err := c.states.openState(ctx, &c.place, false)
+	ps, err := c.states.openState(ctx, &c.state, false)
 	if err != nil {
 		return err
 	}
-	defer d.at.close()
-	holds, err := d.at.store.Holds(ctx, d.at.Partition)
+	defer ps.target.close()
+	holds, err := ps.target.store.Holds(ctx, ps.target.Partition)
 	if err != nil {
 		return err
 	}
@@ -61,16 +61,16 @@ func (c *stateUnlockCommand) unlockState(ctx context.Context) error {
 		return err
 	}
 	if selected == nil {
-		return printHolds(c.Console, d, &c.place, holds)
+		return printHolds(c.Console, ps, &c.state, holds)
 	}
 	if err := report.PrintLocks(c.Out, selected); err != nil {
 		return err
 	}
 	fmt.Fprintln(c.Out, c.Out.Wrap("a run that still lives stops at its next write, and leaves what it did"))
-	if err := c.consent.ask(ctx, c.Console, fmt.Sprintf("Break %d lock(s)?", len(selected))); err != nil {
+	if err := c.confirm.ask(ctx, c.Console, fmt.Sprintf("Break %d lock(s)?", len(selected))); err != nil {
 		return err
 	}
-	broken, err := engine.BreakHolds(ctx, d.at.store, d.at.Partition, selected)
+	broken, err := engine.BreakHolds(ctx, ps.target.store, ps.target.Partition, selected)
 	if err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func (c *stateUnlockCommand) unlockState(ctx context.Context) error {
 }
 
 // printHolds lists every lock, and how each owner's are broken.
-func printHolds(con *terminal.Console, d *stateDesk, place *stateFlags, holds []state.Hold) error {
+func printHolds(con *terminal.Console, ps *projectState, stateOptions *stateFlags, holds []state.Hold) error {
 	if len(holds) == 0 {
 		_, err := fmt.Fprintln(con.Out, con.Out.Styled(terminal.Faint, "no lock is held"))
 		return err
@@ -92,7 +92,7 @@ func printHolds(con *terminal.Console, d *stateDesk, place *stateFlags, holds []
 		owners = append(owners, h.Holder)
 	}
 	for _, owner := range distinct(owners) {
-		if _, err := fmt.Fprintln(con.Out, "  "+unlockCommand(d.project.Profile, place.path, owner)); err != nil {
+		if _, err := fmt.Fprintln(con.Out, "  "+unlockCommand(ps.project.Profile, stateOptions.path, owner)); err != nil {
 			return err
 		}
 	}

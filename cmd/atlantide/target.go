@@ -28,7 +28,7 @@ import (
 type target struct {
 	engine.Place
 
-	given    string // the local database that the command was told, "" = none
+	database string // the local database that the command was told, "" = none
 	settings project.State
 	store    state.Backend
 	close    func()
@@ -44,7 +44,7 @@ type stateFlags struct {
 }
 
 func (f *stateFlags) register(cmd *cobra.Command) {
-	cmd.Flags().Var(needed{&f.path}, "state", "use the local database `PATH`, whatever "+project.FileName+" says")
+	cmd.Flags().Var(nonEmptyValue{&f.path}, "state", "use the local database `PATH`, whatever "+project.FileName+" says")
 }
 
 // registerLocking is register for a command that takes the lock.
@@ -63,13 +63,13 @@ type stateOpener struct {
 
 // target opens the state of the project, and refuses the database of an operator: against what
 // looks like an empty state, a run would make every resource a second time.
-func (o *stateOpener) target(ctx context.Context, p *project.Project, flags *stateFlags, warned terminal.Screen) (*target, error) {
-	t, err := o.uncheckedTarget(ctx, p, flags, warned)
+func (o *stateOpener) target(ctx context.Context, p *project.Project, flags *stateFlags, messages terminal.Screen) (*target, error) {
+	t, err := o.uncheckedTarget(ctx, p, flags, messages)
 	if err != nil {
 		return nil, err
 	}
 	if err := t.choosePartition(ctx, ""); err != nil {
-		t.banner(warned)
+		t.printBanner(messages)
 		t.close()
 		return nil, err
 	}
@@ -78,15 +78,15 @@ func (o *stateOpener) target(ctx context.Context, p *project.Project, flags *sta
 
 // uncheckedTarget opens the state of the project. Nothing is read or made yet. warned is where a
 // warning goes.
-func (o *stateOpener) uncheckedTarget(ctx context.Context, p *project.Project, flags *stateFlags, warned terminal.Screen) (*target, error) {
+func (o *stateOpener) uncheckedTarget(ctx context.Context, p *project.Project, flags *stateFlags, messages terminal.Screen) (*target, error) {
 	settings, err := p.State(flags.path, os.Getenv)
 	if err != nil {
 		return nil, err
 	}
 	if settings.Overridden != "" {
-		warned.Warning(fmt.Sprintf("--state %s is used; the %s backend that %s configures is not", safetext.Name(flags.path), safetext.Name(settings.Overridden), project.FileName))
+		messages.Warning(fmt.Sprintf("--state %s is used; the %s backend that %s configures is not", safetext.Name(flags.path), safetext.Name(settings.Overridden), project.FileName))
 	}
-	t, err := o.targetOf(ctx, p, flags.path, settings, warned)
+	t, err := o.targetOf(ctx, p, flags.path, settings, messages)
 	if err == nil && flags.wait > 0 {
 		t.Locker = &lease.Patient{Locker: t.Locker, For: flags.wait, Waiting: func(refused error) {
 			o.Err.Note(fmt.Sprintf("waiting %s at most: %s", flags.wait, safetext.Name(refused.Error())))
@@ -97,13 +97,13 @@ func (o *stateOpener) uncheckedTarget(ctx context.Context, p *project.Project, f
 
 // targetOf opens the state that lies where settings say; given is the local database that
 // the command was told, "" = none.
-func (o *stateOpener) targetOf(ctx context.Context, p *project.Project, given string, settings project.State, warned terminal.Screen) (*target, error) {
+func (o *stateOpener) targetOf(ctx context.Context, p *project.Project, database string, settings project.State, messages terminal.Screen) (*target, error) {
 	times, err := lease.TimesOf(settings.LockTTL, settings.LockRenew)
 	if err != nil {
 		return nil, err
 	}
-	t := &target{given: given, settings: settings, Place: engine.Place{Partition: state.CommandLinePartition}}
-	if err := o.openStore(ctx, p, t, warned); err != nil {
+	t := &target{database: database, settings: settings, Place: engine.Place{Partition: state.CommandLinePartition}}
+	if err := o.openStore(ctx, p, t, messages); err != nil {
 		return nil, err
 	}
 	if p.Profile != "" {
@@ -152,14 +152,14 @@ func (t *target) holder(ctx context.Context) (string, error) {
 	return "", err
 }
 
-func (o *stateOpener) openStore(ctx context.Context, p *project.Project, t *target, warned terminal.Screen) error {
+func (o *stateOpener) openStore(ctx context.Context, p *project.Project, t *target, messages terminal.Screen) error {
 	s, stores := t.settings, state.Registry{sqlite.Driver(), postgres.Driver()}
 	// The backend is the scheme, whatever the DSN begins with: a project file must not reach a
 	// local database past the checks of its path.
 	store, err := stores.Open(ctx, s.Backend, state.Settings{
 		Address: cmp.Or(s.DSN, s.Path), AddressFile: s.DSNFile, AddressVariable: project.EnvDSN,
 		Schema: s.Schema, Installation: state.CommandLineInstallation, LockSkewMargin: s.LockSkewMargin,
-		Backup: keepOlder(p, warned), Imported: adopting(p, t.given),
+		Backup: legacyBackup(p, messages), Imported: legacySecretsConverter(p, t.database),
 	})
 	if err != nil {
 		return err
@@ -173,31 +173,31 @@ func (o *stateOpener) openStore(ctx context.Context, p *project.Project, t *targ
 	return nil
 }
 
-// keepOlder keeps what a state of an older release holds before it is converted (ST-23).
-func keepOlder(p *project.Project, told terminal.Screen) func(context.Context, *state.Snapshot) error {
+// legacyBackup keeps what a state of an older release holds before it is converted (ST-23).
+func legacyBackup(p *project.Project, messages terminal.Screen) func(context.Context, *state.Snapshot) error {
 	return func(_ context.Context, s *state.Snapshot) error {
-		path, err := writeNamed(s, p.Beside, false)
+		path, err := writeTimestamped(s, p.Beside, false)
 		if err != nil {
 			return err
 		}
-		told.Note("the state is of an older release and is converted; what it held is kept in " + filepath.Base(path))
+		messages.Note("the state is of an older release and is converted; what it held is kept in " + filepath.Base(path))
 		return nil
 	}
 }
 
-// adopting makes ours what release 0.3 recorded of secrets (ST-22). Their settings are read
+// legacySecretsConverter makes ours what release 0.3 recorded of secrets (ST-22). Their settings are read
 // where there is such a state.
-func adopting(p *project.Project, given string) func(context.Context, *state.Snapshot) error {
+func legacySecretsConverter(p *project.Project, database string) func(context.Context, *state.Snapshot) error {
 	return func(ctx context.Context, s *state.Snapshot) error {
-		known, err := session(p, given)
+		session, err := newSecretSession(p, database)
 		if err != nil {
 			return err
 		}
-		return engine.Imported(known, uuid.NewString)(ctx, s)
+		return engine.Imported(session, uuid.NewString)(ctx, s)
 	}
 }
 
-// banner names the target before anything else is told (cli.md 5).
-func (t *target) banner(s terminal.Screen) {
+// printBanner names the target before anything else is told (cli.md 5).
+func (t *target) printBanner(s terminal.Screen) {
 	fmt.Fprintln(s, s.Styled(terminal.Faint, "state: "+safetext.Name(t.Label)))
 }

@@ -76,8 +76,8 @@ func newHelp() *cobra.Command {
 	}
 }
 
-// onlyGroups makes a command that does nothing but name others.
-func onlyGroups(cmd *cobra.Command) {
+// makeGroup makes a command that does nothing but name others.
+func makeGroup(cmd *cobra.Command) {
 	cmd.Args, cmd.DisableFlagsInUseLine = cobra.ArbitraryArgs, true
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) > 0 {
@@ -120,21 +120,21 @@ func unknownCommand(root *cobra.Command, name string) error {
 	return err
 }
 
-// misplaced says so when a flag that a command does not know is a global option, and
+// explainUnknownFlag says so when a flag that a command does not know is a global option, and
 // otherwise which of its own is near.
-func misplaced(root, cmd *cobra.Command, err error) error {
+func explainUnknownFlag(root, cmd *cobra.Command, err error) error {
 	unknown, ok := errors.AsType[*pflag.NotExistError](err)
 	if !ok {
 		return err
 	}
 	name := unknown.GetSpecifiedName()
 	if root.Flags().Lookup(name) == nil && (len(name) != 1 || root.Flags().ShorthandLookup(name) == nil) {
-		return suggested(cmd, name, err)
+		return suggestFlag(cmd, name, err)
 	}
 	return fmt.Errorf("%w; it is a global option, which stands before the command", err)
 }
 
-func suggested(cmd *cobra.Command, name string, err error) error {
+func suggestFlag(cmd *cobra.Command, name string, err error) error {
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, f.Name) })
 	near := model.Nearest(name, known)

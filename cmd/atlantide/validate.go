@@ -24,7 +24,7 @@ func newValidate(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			given, err := argument(args)
+			given, err := configArgument(args)
 			if err != nil {
 				return err
 			}
@@ -33,7 +33,7 @@ func newValidate(a *app) *cobra.Command {
 				return err
 			}
 			defer w.Close()
-			if _, err := session(w.Project, ""); err != nil {
+			if _, err := newSecretSession(w.Project, ""); err != nil {
 				return err // the settings are wrong; no secret is looked up
 			}
 			result, err := w.evaluate(cmd.Context(), config, cmd.Flags(), given)

@@ -30,7 +30,7 @@ func newVerify(a *app) *cobra.Command {
 			}
 			verified, err := w.engine.Verify(data, engine.ArtifactOptions{})
 			if err != nil {
-				return inArtifact(args[0], err)
+				return artifactError(args[0], err)
 			}
 			if format.json {
 				return report.NewArtifactFile(args[0], data, verified).PrintJSON(a.Out, "", nil)
