@@ -216,7 +216,7 @@ func (t *task) done(row *state.Row, err error, list *[]string, u undo) error {
 	if err != nil {
 		return err
 	}
-	row.Status, row.UpdatedAt = state.StatusCreated, t.Now()
+	row.Status, row.WasConfirmed, row.UpdatedAt = state.StatusCreated, false, t.Now()
 	u.id, u.made = row.ID, row
 	t.resolver.publish(row.ID, row.Outputs)
 	t.ledger.note(func() {

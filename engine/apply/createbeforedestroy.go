@@ -67,7 +67,7 @@ func (t *task) takeBack(ctx context.Context, c *plan.Change, inputs map[string]a
 	if err != nil {
 		return unreadable(old, err)
 	}
-	row.Outputs = outputs
+	row.Outputs, row.WasConfirmed = outputs, true
 	row.Status, row.Attempt = state.StatusCreating, t.NewID()
 	if err := t.journal.ahead(state.Batch{PutRows: []*state.Row{row}, DeletePending: []string{c.NodeID}}); err != nil {
 		return err

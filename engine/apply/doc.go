@@ -42,6 +42,7 @@
 //
 // Providers:
 //   - sessions.go: opening providers and routing calls
+//   - accounts.go: the account and region of a row
 //   - requests.go: building requests; create and delete calls
 //   - call.go: the fence check, timeout and errors of a mutating call
 //   - read.go: read calls

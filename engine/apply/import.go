@@ -123,6 +123,12 @@ func (m *Import) run(ctx context.Context, s *state.Snapshot, requests []ImportRe
 		return before(ref)
 	}
 	report := &ImportReport{Nodes: []ImportedNode{}}
+	kept := slices.DeleteFunc(s.Halves(), func(row *state.Row) bool {
+		return m.Force && slices.ContainsFunc(requests, func(r ImportRequest) bool { return r.NodeID == row.ID })
+	})
+	if err := m.sessions.checkAccounts(ctx, kept, x.values); err != nil {
+		return report, err
+	}
 	for _, request := range m.ordered(requests) {
 		if ctx.Err() != nil {
 			return report, interrupted(ctx)
@@ -190,6 +196,9 @@ func (x *importing) adopt(r ImportRequest) (*ImportedNode, error) {
 	}
 	row := x.row(declared)
 	inputs, err := x.inputs(declared)
+	if err == nil {
+		err = x.sessions.recordAccount(x.ctx, row, inputs, nil)
+	}
 	if err != nil {
 		node.Status, node.Detail = Blocked, err.Error()
 		return node, nil //nolint:nilerr // the answer says it; the other requests go on

@@ -72,7 +72,8 @@ func (j *journal) confirm(row *state.Row, others ...*state.Row) error {
 		return j.commit(state.Batch{PutRows: append([]*state.Row{row}, others...)})
 	}
 	unconfirmed := *row
-	unconfirmed.Status = state.StatusCreating
+	stored := j.row(row.ID)
+	unconfirmed.Status, unconfirmed.WasConfirmed = state.StatusCreating, stored != nil && !stored.Unconfirmed()
 	return j.alongside(err, state.Batch{PutRows: append([]*state.Row{&unconfirmed}, others...)})
 }
 
@@ -292,7 +293,7 @@ func (j *journal) writeAhead(row, left *state.Row) error {
 		if err != nil {
 			return unreadable(left, err) // the row would lose what it knows of an earlier try
 		}
-		row.Attempt, row.Outputs = left.Attempt, outputs
+		row.Attempt, row.Outputs, row.WasConfirmed = left.Attempt, outputs, !left.Unconfirmed()
 	}
 	if row.Attempt == "" {
 		row.Attempt = j.NewID()
@@ -306,7 +307,7 @@ func (j *journal) writeAhead(row, left *state.Row) error {
 func (j *journal) doomed(row *state.Row) *state.Row {
 	marked := *row
 	if row.Status == state.StatusCreated {
-		marked.Attempt = ""
+		marked.Attempt, marked.WasConfirmed = "", true
 	}
 	marked.Status, marked.InputHash, marked.UpdatedAt = state.StatusCreating, "", j.Now()
 	return &marked

@@ -98,6 +98,7 @@ func (t *task) collapse(c *plan.Change, row *state.Row) error {
 	prior := c.Prior
 	row.Outputs, row.ProviderVersion, row.SecretDigests = prior.Outputs, prior.ProviderVersion, prior.SecretDigests
 	row.Attempt, row.Status, row.RefreshedOutputs = prior.Attempt, prior.Status, prior.RefreshedOutputs
+	row.Account, row.Region, row.WasConfirmed = prior.Account, prior.Region, prior.WasConfirmed
 	t.ledger.note(func() {
 		t.ledger.report.Noop = append(t.ledger.report.Noop, c.NodeID)
 		t.ledger.undos = append(t.ledger.undos, undo{id: c.NodeID, kind: undoRow, prior: prior})

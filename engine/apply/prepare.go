@@ -55,6 +55,9 @@ func (t *task) resolved(c *plan.Change) (inputs map[string]any, row *state.Row, 
 	}
 	row = rowOf(c, t.NewID)
 	row.UpdatedAt = t.Now()
+	if err := t.sessions.recordAccount(t.control.stopped, row, inputs, t.plan.Snapshot.Rows[n.ID]); err != nil {
+		return nil, nil, failed(err, string(c.Action), row)
+	}
 	if row.SecretDigests, err = t.Secrets.secretDigests(c, row.RowUID, t.plan.Snapshot.Outputs, t.resolver.secret); err != nil {
 		return nil, nil, err
 	}

@@ -91,6 +91,9 @@ func (r *Refresh) run(ctx context.Context, g *graph.Graph, s *state.Snapshot) (*
 	}
 	defer r.sessions.close()
 	seal := r.sealer(ctx, s)
+	if err := r.sessions.checkAccounts(ctx, s.Halves(), seal.values); err != nil {
+		return nil, r.Secrets.scrubbed(err)
+	}
 	var mu sync.Mutex
 	drift := &Drift{Nodes: []NodeDrift{}}
 	var failures []*model.Error

@@ -173,6 +173,7 @@ func (x *execution) phases(ctx context.Context) error {
 // credentials end the run before it has changed anything. If the run is stopped meanwhile, its
 // first phase says why.
 func (x *execution) openProviders() error {
+	withAccounts := map[string]bool{}
 	for i := range x.plan.Changes {
 		c := &x.plan.Changes[i]
 		schema := x.Schemas.Type(model.TypeOf(c.NodeID))
@@ -182,8 +183,16 @@ func (x *execution) openProviders() error {
 		if _, err := x.sessions.get(x.control.stopped, schema.Provider); err != nil && x.control.stopped.Err() == nil {
 			return err
 		}
+		if x.sessions.accounts(x.control.stopped, schema.Provider) != nil {
+			withAccounts[schema.Provider] = true
+		}
 	}
-	return nil
+	if len(withAccounts) == 0 {
+		return nil
+	}
+	// Unchanged rows count too, or a new node would be made in another account than its neighbours.
+	rows := slices.DeleteFunc(x.plan.Snapshot.Halves(), func(row *state.Row) bool { return !withAccounts[row.Provider] })
+	return x.sessions.checkAccounts(x.control.stopped, rows, x.resolver.before)
 }
 
 // pass asks the lock and the gate whether a phase may begin.

@@ -150,26 +150,6 @@ func (s *sessions) route(ctx context.Context, op string, row *state.Row, request
 	return operations, chooseAccount(session.Accounts, row, request)
 }
 
-// chooseAccount never falls back to the default for an alias or a region that is recorded and
-// does not resolve: the resource would be missing there, and its row be dropped.
-func chooseAccount(accounts map[string]model.Account, row *state.Row, request *model.Request) error {
-	for _, field := range []string{model.AliasField, model.RegionField} {
-		if _, known := request.Inputs[field]; !known && row.Properties[field] != nil {
-			return model.Errorf(model.ProviderError, model.ClassUser,
-				"the %s of %s is not known any more, so the resource cannot be found; restore what it refers to, or take the node off the state", field, row.ID)
-		}
-	}
-	alias, _ := request.Inputs[model.AliasField].(string)
-	region, _ := request.Inputs[model.RegionField].(string)
-	account, ok := accounts[alias]
-	if !ok {
-		return model.Errorf(model.ProviderError, model.ClassUser,
-			"%s needs the account alias '%.80s'; declare it in the settings of provider '%s'", row.ID, alias, row.Provider)
-	}
-	request.Alias, request.Account, request.Region = alias, account.ID, cmp.Or(region, account.Region)
-	return nil
-}
-
 // timeoutError cuts a call that takes longer than its type allows.
 type timeoutError struct{ after time.Duration }
 

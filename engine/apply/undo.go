@@ -190,6 +190,7 @@ func (s *saga) revived(u undo) (inputs map[string]any, row *state.Row, err error
 	}
 	ahead := *u.prior
 	ahead.Status, ahead.Attempt, ahead.Outputs, ahead.UpdatedAt = state.StatusCreating, s.NewID(), map[string]any{}, s.Now()
+	ahead.WasConfirmed = false
 	return inputs, &ahead, nil
 }
 

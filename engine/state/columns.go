@@ -69,6 +69,7 @@ func (d *decoder) parse(key string, text []byte) any {
 // AppendJSON writes Document as model.EncodeJSON does, without making it first.
 func (r *Row) AppendJSON(dst []byte) ([]byte, error) {
 	w := writer{out: append(dst, '{')}
+	w.text("account", r.Account)
 	w.text("attempt", r.Attempt)
 	w.truth("create_before_destroy", r.CreateBeforeDestroy)
 	w.list("dependencies", r.Dependencies)
@@ -86,6 +87,7 @@ func (r *Row) AppendJSON(dst []byte) ([]byte, error) {
 	w.text("provider_version", r.ProviderVersion)
 	w.digests("ref_digests", r.RefDigests)
 	w.list("refreshed_outputs", r.RefreshedOutputs)
+	w.text("region", r.Region)
 	w.text("row_uid", r.RowUID)
 	w.digests("secret_digests", r.SecretDigests)
 	w.text("status", r.Status)
@@ -96,6 +98,7 @@ func (r *Row) AppendJSON(dst []byte) ([]byte, error) {
 	} else {
 		w.text("updated_at", r.UpdatedAt.UTC().Format(time.RFC3339Nano))
 	}
+	w.truth("was_confirmed", r.WasConfirmed)
 	return append(w.out, '}'), w.err
 }
 

@@ -18,7 +18,7 @@ func (r *Row) Document() map[string]any {
 		"prevent_destroy": r.PreventDestroy, "create_before_destroy": r.CreateBeforeDestroy, "status": r.Status,
 		"secret_digests": textMap(r.SecretDigests), "ref_digests": textMap(r.RefDigests),
 		"refreshed_outputs": texts(r.RefreshedOutputs), "row_uid": r.RowUID, "attempt": r.Attempt, "epoch": r.Epoch,
-		"updated_at": nil,
+		"account": r.Account, "region": r.Region, "was_confirmed": r.WasConfirmed, "updated_at": nil,
 	}
 	if !r.UpdatedAt.IsZero() {
 		doc["updated_at"] = r.UpdatedAt.UTC().Format(time.RFC3339Nano)
@@ -39,6 +39,7 @@ func RowFromDocument(doc map[string]any) (*Row, error) {
 		PreventDestroy: pick[bool](&d, "prevent_destroy"), CreateBeforeDestroy: pick[bool](&d, "create_before_destroy"), Status: d.text("status"),
 		SecretDigests: d.textMap("secret_digests"), RefDigests: d.textMap("ref_digests"),
 		RefreshedOutputs: d.texts("refreshed_outputs"), RowUID: d.text("row_uid"), Attempt: d.text("attempt"), Epoch: pick[int64](&d, "epoch"),
+		Account: d.text("account"), Region: d.text("region"), WasConfirmed: pick[bool](&d, "was_confirmed"),
 	}
 	if at := d.text("updated_at"); at != "" {
 		parsed, err := time.Parse(time.RFC3339Nano, at)

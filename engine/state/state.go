@@ -46,11 +46,18 @@ type Row struct {
 	Attempt             string // token of the create that made, or may have made, what the row stands for
 	UpdatedAt           time.Time
 	Epoch               int64 // last writer
+
+	// Account is the cloud account that the object was made in; "" if its provider has none, or
+	// the row is older than this column. Region is set only if it was the provider's default.
+	Account, Region string
+	// WasConfirmed marks a StatusCreating row that has been StatusCreated, as after an
+	// interrupted delete. Its object, if it still exists, belongs to the node.
+	WasConfirmed bool
 }
 
 // Unconfirmed reports whether the row was written ahead of a create that has never succeeded.
 func (r *Row) Unconfirmed() bool {
-	return r.Status == StatusCreating && (r.Attempt != "" || r.InputHash != "")
+	return r.Status == StatusCreating && !r.WasConfirmed
 }
 
 // Modes of a replace; what a pending destroy remembers (EX-13).

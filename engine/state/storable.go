@@ -82,7 +82,7 @@ func (b Batch) Measure() (size int, err error) {
 
 func (r *Row) measure() (size int, err error) {
 	for _, part := range []any{
-		[]string{r.ID, r.Type, r.Kind, r.Environment, r.Provider, r.ProviderVersion, r.InputHash, r.Status, r.RowUID, r.Attempt},
+		[]string{r.ID, r.Type, r.Kind, r.Environment, r.Provider, r.ProviderVersion, r.InputHash, r.Status, r.RowUID, r.Attempt, r.Account, r.Region},
 		r.Dependencies, r.DependsOn, r.RefreshedOutputs, r.SecretDigests, r.RefDigests,
 	} {
 		n, e := measure(part, 0)

@@ -35,19 +35,21 @@ with fenced as (
 ), put_nodes as (
   insert into nodes (partition_id, id, type, kind, environment, provider, provider_version, input_hash, outputs, properties, dependencies,
     depends_on, prevent_destroy, create_before_destroy, status, secret_digests, ref_digests, refreshed_outputs, row_uid, attempt,
-    updated_at, epoch)
+    account, region, was_confirmed, updated_at, epoch)
   select f.id, r.id, r.type, r.kind, r.environment, r.provider, r.provider_version, r.input_hash, r.outputs, r.properties, r.dependencies,
     r.depends_on, r.prevent_destroy, r.create_before_destroy, r.status, r.secret_digests, r.ref_digests, r.refreshed_outputs, r.row_uid, r.attempt,
-    coalesce(r.updated_at, now()), f.epoch
+    r.account, r.region, r.was_confirmed, coalesce(r.updated_at, now()), f.epoch
   from fenced f, jsonb_to_recordset($6::jsonb) as r(id text, type text, kind text, environment text, provider text, provider_version text, input_hash text,
     outputs jsonb, properties jsonb, dependencies jsonb, depends_on jsonb, prevent_destroy boolean, create_before_destroy boolean,
-    status text, secret_digests jsonb, ref_digests jsonb, refreshed_outputs jsonb, row_uid text, attempt text, updated_at timestamptz)
+    status text, secret_digests jsonb, ref_digests jsonb, refreshed_outputs jsonb, row_uid text, attempt text,
+    account text, region text, was_confirmed boolean, updated_at timestamptz)
   on conflict (partition_id, id) do update set type = excluded.type, kind = excluded.kind, environment = excluded.environment, provider = excluded.provider,
     provider_version = excluded.provider_version, input_hash = excluded.input_hash, outputs = excluded.outputs,
     properties = excluded.properties, dependencies = excluded.dependencies, depends_on = excluded.depends_on,
     prevent_destroy = excluded.prevent_destroy, create_before_destroy = excluded.create_before_destroy, status = excluded.status,
     secret_digests = excluded.secret_digests, ref_digests = excluded.ref_digests, refreshed_outputs = excluded.refreshed_outputs,
-    row_uid = excluded.row_uid, attempt = excluded.attempt, updated_at = excluded.updated_at, epoch = excluded.epoch
+    row_uid = excluded.row_uid, attempt = excluded.attempt, account = excluded.account, region = excluded.region,
+    was_confirmed = excluded.was_confirmed, updated_at = excluded.updated_at, epoch = excluded.epoch
 ), deleted_pending as (
   delete from pending_destroys p using fenced f where cardinality($7::text[]) > 0 and p.partition_id = f.id and p.node_id = any($7)
 ), put_pending as (

@@ -22,7 +22,7 @@ import (
 var migrationFiles embed.FS
 
 // supportedVersion is the schema that this release writes: its last migration.
-const supportedVersion = 11
+const supportedVersion = 12
 
 // readableVersion is the oldest schema whose state and locks are read without migrating it.
 const readableVersion = 7

@@ -83,9 +83,13 @@ func loadHeader(rows pgx.Rows, into *state.Snapshot) error {
 
 // rowsQuery asks for the columns as they are: to make JSON of whole rows, and to read it,
 // was most of what a load took.
-const rowsQuery = `select id, type, kind, environment, provider, provider_version, input_hash, status, row_uid, attempt, prevent_destroy, create_before_destroy,
-	updated_at, epoch, outputs::text, properties::text, dependencies::text, depends_on::text, secret_digests::text, ref_digests::text, refreshed_outputs::text
-	from nodes where partition_id = $1`
+//
+// A schema of readableVersion lacks some columns. Their names then resolve to those of defaults.
+const rowsQuery = `select n.* from (select ''::text as account, ''::text as region, false as was_confirmed) defaults, lateral (
+	select id, type, kind, environment, provider, provider_version, input_hash, status, row_uid, attempt, prevent_destroy, create_before_destroy,
+	updated_at, epoch, account, region, was_confirmed,
+	outputs::text, properties::text, dependencies::text, depends_on::text, secret_digests::text, ref_digests::text, refreshed_outputs::text
+	from nodes where partition_id = $1) n`
 
 func loadRows(rows pgx.Rows, into *state.Snapshot, meter *state.LoadMeter) error {
 	var r state.Row
@@ -94,6 +98,7 @@ func loadRows(rows pgx.Rows, into *state.Snapshot, meter *state.LoadMeter) error
 	fields := []any{
 		text{&r.ID, nil}, text{&r.Type, shared}, text{&r.Kind, shared}, text{&r.Environment, shared}, text{&r.Provider, shared}, text{&r.ProviderVersion, shared}, text{&r.InputHash, nil},
 		text{&r.Status, shared}, text{&r.RowUID, nil}, text{&r.Attempt, nil}, &r.PreventDestroy, &r.CreateBeforeDestroy, &r.UpdatedAt, &r.Epoch,
+		text{&r.Account, shared}, text{&r.Region, shared}, &r.WasConfirmed,
 	}
 	for _, column := range []*[]byte{&c.Outputs, &c.Properties, &c.Dependencies, &c.DependsOn, &c.SecretDigests, &c.RefDigests, &c.RefreshedOutputs} {
 		fields = append(fields, document{column})

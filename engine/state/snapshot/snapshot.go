@@ -130,7 +130,10 @@ func addInstallationID(nodes map[string]any, id string) {
 func rowDocument(id string, row *state.Row) map[string]any {
 	doc := row.Document()
 	doc["id"] = id
-	for _, key := range []string{"kind", "environment", "create_before_destroy", "refreshed_outputs", "row_uid", "attempt", "epoch", "updated_at"} {
+	for _, key := range []string{
+		"kind", "environment", "create_before_destroy", "refreshed_outputs", "row_uid", "attempt", "epoch", "updated_at",
+		"account", "region", "was_confirmed",
+	} {
 		if isEmpty(doc[key]) {
 			delete(doc, key)
 		}

@@ -122,7 +122,8 @@ func (s *Store) put(ctx context.Context, e *execution, partition string, epoch i
 		}
 		e.exec(ctx, putRow, partition, r.ID, r.Type, r.Kind, r.Environment, r.Provider, r.ProviderVersion, r.InputHash,
 			string(c.Outputs), string(c.Properties), string(c.Dependencies), string(c.DependsOn), r.PreventDestroy, r.CreateBeforeDestroy, r.Status,
-			string(c.SecretDigests), string(c.RefDigests), string(c.RefreshedOutputs), r.RowUID, r.Attempt, s.updatedAt(r), epoch)
+			string(c.SecretDigests), string(c.RefDigests), string(c.RefreshedOutputs), r.RowUID, r.Attempt,
+			r.Account, r.Region, r.WasConfirmed, s.updatedAt(r), epoch)
 	}
 	for _, id := range b.DeletePending {
 		e.exec(ctx, deletePending, partition, id)

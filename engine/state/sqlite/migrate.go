@@ -16,7 +16,7 @@ import (
 var migrationFiles embed.FS
 
 // supportedVersion is the schema that this release writes: its last migration.
-const supportedVersion = 3
+const supportedVersion = 4
 
 // supported refuses a schema that a newer release made (ST-16).
 func supported(version int64) error {

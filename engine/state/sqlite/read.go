@@ -66,8 +66,11 @@ func (s *Store) Load(ctx context.Context, partition string) (*state.Snapshot, er
 	return snapshot, nil
 }
 
-// environmentsVersion is the schema that records of a node which environment it is of.
-const environmentsVersion = 2
+// The schema versions that added columns to the table of nodes.
+const (
+	environmentsVersion = 2
+	accountsVersion     = 4
+)
 
 // loadRows also reads what no write of this release has migrated yet: a plan writes nothing.
 func loadRows(ctx context.Context, tx *sql.Tx, partition string, into *state.Snapshot) error {
@@ -75,21 +78,24 @@ func loadRows(ctx context.Context, tx *sql.Tx, partition string, into *state.Sna
 	if err != nil {
 		return err
 	}
-	environment := "environment"
+	environment, location, wasConfirmed := "environment", "account, region", "was_confirmed"
+	if version < accountsVersion {
+		location, wasConfirmed = "'', ''", "false"
+	}
 	if version < environmentsVersion {
 		environment = "''"
 	}
 	// The driver takes three locks and allocates twice for every column of every row. So texts
 	// are fetched joined by NUL, which no stored text contains (ST-20).
-	query := `select prevent_destroy, create_before_destroy, epoch,
-		concat_ws(char(0), id, type, kind, ` + environment + `, provider, provider_version, input_hash, status, row_uid, attempt, updated_at),
+	query := `select prevent_destroy, create_before_destroy, ` + wasConfirmed + `, epoch,
+		concat_ws(char(0), id, type, kind, ` + environment + `, provider, provider_version, input_hash, status, row_uid, attempt, ` + location + `, updated_at),
 		concat_ws(char(0), outputs, properties, dependencies, depends_on, secret_digests, ref_digests, refreshed_outputs)
 		from nodes where partition_id = $1`
 	var texts string
 	var documents sql.RawBytes
 	return conn{tx}.Query(ctx, query, func(scan func(...any) error) error {
 		r := &state.Row{}
-		if err := scan(&r.PreventDestroy, &r.CreateBeforeDestroy, &r.Epoch, &texts, &documents); err != nil {
+		if err := scan(&r.PreventDestroy, &r.CreateBeforeDestroy, &r.WasConfirmed, &r.Epoch, &texts, &documents); err != nil {
 			return err
 		}
 		if err := decodeRow(r, texts, documents); err != nil {
@@ -102,11 +108,11 @@ func loadRows(ctx context.Context, tx *sql.Tx, partition string, into *state.Sna
 
 // decodeRow fills a row from the joined columns of loadRows.
 func decodeRow(r *state.Row, texts string, documents []byte) error {
-	const most = 12 // one more than the longer list has: a damaged file may hold any number of NULs
+	const most = 14 // one more than the longer list has: a damaged file may hold any number of NULs
 	var c state.Columns
 	var at string
 	t, d := strings.SplitN(texts, "\x00", most), bytes.SplitN(documents, []byte{0}, most)
-	if !assign(t, &r.ID, &r.Type, &r.Kind, &r.Environment, &r.Provider, &r.ProviderVersion, &r.InputHash, &r.Status, &r.RowUID, &r.Attempt, &at) ||
+	if !assign(t, &r.ID, &r.Type, &r.Kind, &r.Environment, &r.Provider, &r.ProviderVersion, &r.InputHash, &r.Status, &r.RowUID, &r.Attempt, &r.Account, &r.Region, &at) ||
 		!assign(d, &c.Outputs, &c.Properties, &c.Dependencies, &c.DependsOn, &c.SecretDigests, &c.RefDigests, &c.RefreshedOutputs) {
 		return unreadable(fmt.Sprintf("node %+.80q", t[0]), errors.New("a column is null or holds a NUL character"))
 	}

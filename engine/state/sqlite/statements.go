@@ -21,14 +21,15 @@ const (
 	// Every node is written twice. Unlike "or replace", an upsert leaves the index alone the
 	// second time.
 	putRow = `insert into nodes (partition_id, id, ` + rowColumns + `)
-		values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+		values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
 		on conflict do update set (` + rowColumns + `) = (excluded.type, excluded.kind, excluded.environment,
 		excluded.provider, excluded.provider_version, excluded.input_hash, excluded.outputs, excluded.properties,
 		excluded.dependencies, excluded.depends_on, excluded.prevent_destroy, excluded.create_before_destroy, excluded.status,
 		excluded.secret_digests, excluded.ref_digests, excluded.refreshed_outputs, excluded.row_uid, excluded.attempt,
-		excluded.updated_at, excluded.epoch)`
+		excluded.account, excluded.region, excluded.was_confirmed, excluded.updated_at, excluded.epoch)`
 	rowColumns = `type, kind, environment, provider, provider_version, input_hash, outputs, properties, dependencies, depends_on,
-		prevent_destroy, create_before_destroy, status, secret_digests, ref_digests, refreshed_outputs, row_uid, attempt, updated_at, epoch`
+		prevent_destroy, create_before_destroy, status, secret_digests, ref_digests, refreshed_outputs, row_uid, attempt,
+		account, region, was_confirmed, updated_at, epoch`
 )
 
 // statements are the statements of a commit, prepared, by their text. They are closed with the

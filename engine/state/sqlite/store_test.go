@@ -430,6 +430,7 @@ func TestFileWithoutEnvironments(t *testing.T) {
 		t.Fatal(err)
 	}
 	execSQL(t, s, "alter table nodes drop column environment; alter table partitions drop column installation_id")
+	execSQL(t, s, "alter table nodes drop column account; alter table nodes drop column region; alter table nodes drop column was_confirmed")
 	execSQL(t, s, "delete from schema_migrations where version >= $1", environmentsVersion)
 	environment := func() string {
 		got, err := s.Load(t.Context(), partition)

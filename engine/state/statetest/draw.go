@@ -66,6 +66,7 @@ func DrawRow(t *rapid.T, id string) *state.Row {
 		Dependencies: drawTexts(t), DependsOn: drawTexts(t), PreventDestroy: rapid.Bool().Draw(t, "guard"), CreateBeforeDestroy: rapid.Bool().Draw(t, "order"),
 		Status:        rapid.SampledFrom([]string{state.StatusCreated, state.StatusCreating}).Draw(t, "status"),
 		SecretDigests: drawTextMap(t), RefDigests: drawTextMap(t), RefreshedOutputs: drawTexts(t), RowUID: drawText(t), Attempt: drawText(t),
+		Account: drawText(t), Region: drawText(t), WasConfirmed: rapid.Bool().Draw(t, "was confirmed"),
 		Epoch: rapid.Int64Range(0, 1<<40).Draw(t, "epoch"),
 	}
 	if at := rapid.Int64Range(0, 4e9).Draw(t, "at"); at > 0 {

@@ -129,6 +129,9 @@ func row(id string) *state.Row {
 		RefreshedOutputs:    []string{"checksum"},
 		RowUID:              "6a1d0c1e-7c1f-4c7a-9d59-0f7f2a3a9a10",
 		Attempt:             "7b2e1d2f-8d20-4d8b-8e6a-1f80304b0b21",
+		Account:             "123456789012",
+		Region:              "eu-north-1",
+		WasConfirmed:        true,
 		UpdatedAt:           time.Date(2030, 1, 2, 3, 4, 5, 678901000, time.UTC),
 		Epoch:               1,
 	}
@@ -344,6 +347,7 @@ func unstorableWritesNothing(_ *testing.T, f *fixture) {
 			"provider":    func(r *state.Row) { r.Provider = text }, "version": func(r *state.Row) { r.ProviderVersion = text },
 			"hash": func(r *state.Row) { r.InputHash = text }, "status": func(r *state.Row) { r.Status = text },
 			"uid": func(r *state.Row) { r.RowUID = text }, "attempt": func(r *state.Row) { r.Attempt = text },
+			"account": func(r *state.Row) { r.Account = text }, "region": func(r *state.Row) { r.Region = text },
 			"name of a property": func(r *state.Row) { r.Properties = map[string]any{text: "v"} },
 			"name of an output":  func(r *state.Row) { r.Outputs = map[string]any{text: "v"} },
 			"dependency":         func(r *state.Row) { r.Dependencies = []string{text} }, "ordering": func(r *state.Row) { r.DependsOn = []string{text} },
