@@ -141,7 +141,7 @@ type DestroyRequest struct {
 // RefreshRequest reads what a snapshot records (RF-1). With Write it records what it finds,
 // under the lock: of the rows of the snapshot, those that are still there (RF-6).
 type RefreshRequest struct {
-	Place    // without Write only its Secrets are used
+	Place    // without Write only its Secrets and Stacks are used
 	Snapshot *state.Snapshot
 	Owner    model.Owner
 	Access   apply.Access

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -18,6 +19,8 @@ type Place struct {
 	// Identities is set for a state that is an installation by itself, as on the command line. Its
 	// first run gives it an id, which from then on replaces the Installation of a request's Owner.
 	Identities state.Identities
+	// Stacks lets refresh and import ask who else owns an object. If it is nil they can only warn.
+	Stacks apply.Stacks
 	// Secrets may be nil: then no handle resolves and nothing is sealed or opened. State
 	// administration needs them only to move sealed values between partitions.
 	Secrets Secrets

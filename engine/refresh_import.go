@@ -16,7 +16,7 @@ import (
 // the rest is returned beside it.
 func (e *Engine) Refresh(ctx context.Context, req RefreshRequest) (*apply.Drift, error) {
 	r := &apply.Refresh{
-		Provider: e.provider, Schemas: e.Registry.Schemas(), Access: req.Access, Source: req.Source,
+		Provider: e.provider, Schemas: e.Registry.Schemas(), Access: req.Access, Stacks: req.Stacks, Source: req.Source,
 		Parallelism: cmp.Or(req.Parallelism, e.parallelism()), NodeTimeout: e.nodeTimeout(), DrainGrace: e.drainGrace(),
 		Secrets: secretsForRun(req.Secrets), Prune: req.Prune,
 	}
@@ -59,7 +59,7 @@ func (e *Engine) Import(ctx context.Context, req ImportRequest) (*apply.ImportRe
 		return nil, err
 	}
 	m := &apply.Import{
-		Provider: e.provider, Schemas: e.Registry.Schemas(), Compilation: req.Compilation, Graph: g, Access: req.Access,
+		Provider: e.provider, Schemas: e.Registry.Schemas(), Compilation: req.Compilation, Graph: g, Access: req.Access, Stacks: req.Stacks,
 		NodeTimeout: e.nodeTimeout(), DrainGrace: e.drainGrace(), NewID: e.NewID,
 		Secrets: secretsForRun(req.Secrets), Force: req.Force, AllowDrift: req.AllowDrift,
 	}

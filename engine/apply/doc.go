@@ -61,5 +61,6 @@
 // Refresh and import:
 //   - refresh.go: drift detection
 //   - import.go: adopting existing resources
+//   - ownership.go: who else owns an object that was read
 //   - record.go: the state writes of both
 package apply

@@ -25,6 +25,7 @@ type Import struct {
 	Compilation *ir.Compilation
 	Graph       *graph.Graph // of Compilation
 	Owner       model.Owner
+	Stacks      Stacks // may be nil
 	Access      Access
 	NodeTimeout time.Duration // of one read
 	DrainGrace  time.Duration // for a read that was told to stop
@@ -73,6 +74,7 @@ type ImportedNode struct {
 	Drift         map[string]ImportDrift `json:"drift"`
 	Unobserved    []string               `json:"unobserved"`
 	Detail        string                 `json:"detail"`
+	Warning       string                 `json:"warning,omitempty"` // who else may own the object
 }
 
 // ImportDrift is what the config says of a field and what was found, "(sensitive)" on both
@@ -103,6 +105,7 @@ func (m *Import) Run(ctx context.Context, s *state.Snapshot, requests []ImportRe
 	report, err := listening.run(ctx, s, requests)
 	for i := range report.Nodes {
 		report.Nodes[i].Detail = listening.Secrets.scrub(report.Nodes[i].Detail)
+		report.Nodes[i].Warning = listening.Secrets.scrub(report.Nodes[i].Warning)
 	}
 	return report, listening.Secrets.scrubbed(err)
 }
@@ -114,6 +117,7 @@ func (m *Import) run(ctx context.Context, s *state.Snapshot, requests []ImportRe
 	}
 	defer m.sessions.close()
 	x := &importing{Import: m, ctx: ctx, snapshot: s, secrecy: plan.NewSecrecy(m.Schemas, m.Compilation.Document, s), values: m.Secrets.recorded(ctx, s), made: map[string]map[string]any{}, rows: maps.Clone(s.Rows)}
+	x.owners = &ownership{self: m.Owner, own: &state.Snapshot{Rows: x.rows, Pending: s.Pending}, stacks: m.Stacks, schemas: m.Schemas}
 	before := x.values.Output
 	x.values.Output = func(ref model.Reference) (any, bool) {
 		if outputs, ok := x.made[ref.NodeID]; ok {
@@ -175,6 +179,7 @@ type importing struct {
 	*Import
 	ctx      context.Context // of the whole import
 	snapshot *state.Snapshot
+	owners   *ownership
 	secrecy  *plan.Secrecy
 	values   resolve.Values
 	made     map[string]map[string]any // outputs of what this import took in
@@ -204,6 +209,9 @@ func (x *importing) adopt(r ImportRequest) (*ImportedNode, error) {
 		return node, nil //nolint:nilerr // the answer says it; the other requests go on
 	}
 	live, found, err := x.look(row, inputs, node)
+	if found {
+		node.Warning, err = x.checkOwner(row, inputs, live)
+	}
 	switch {
 	case err != nil:
 		node.Status, node.Detail = Blocked, err.Error()
@@ -302,6 +310,16 @@ func (x *importing) look(row *state.Row, inputs map[string]any, node *ImportedNo
 		}
 	}
 	return live, found, err
+}
+
+// checkOwner refuses an object that another node manages: either of the two could delete it.
+func (x *importing) checkOwner(row *state.Row, inputs map[string]any, live model.Observed) (warning string, err error) {
+	claim, err := x.owners.takeMarks(x.ctx, row, inputs, live)
+	if claim.certain {
+		return "", model.Errorf(model.AtlantideError, model.ClassUser,
+			"%s; orphan it there first or, within one state, rename that node with an alias", claim.text)
+	}
+	return claim.text, err
 }
 
 func (x *importing) source() fs.FS { return x.Compilation.Source }

@@ -44,8 +44,6 @@ func (s *sessions) read(ctx context.Context, row *state.Row, request *model.Requ
 				"%s read of '%s' reported '%s' in a form that is not JSON: %w", row.Provider, row.Type, key, err), "read", row)
 		}
 	}
-	delete(live, model.ObservedOwner)
-	delete(live, model.ObservedNode)
 	return live, true, nil
 }
 

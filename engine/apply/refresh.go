@@ -22,6 +22,7 @@ type Refresh struct {
 	Provider    func(name string) (Provider, bool)
 	Schemas     *model.Schemas
 	Owner       model.Owner
+	Stacks      Stacks // may be nil
 	Access      Access
 	Source      fs.FS // model.Request.Source of every read; may be nil
 	Parallelism int
@@ -32,6 +33,7 @@ type Refresh struct {
 	// Prune forgets rows whose resource is gone; it does nothing without Record (RF-8).
 	Prune bool
 
+	owners   *ownership
 	sessions *sessions // while it runs
 }
 
@@ -56,6 +58,7 @@ type NodeDrift struct {
 	Changed    map[string]FieldDrift `json:"changed"`
 	Observed   []string              `json:"observed"`
 	Unobserved []string              `json:"unobserved"`
+	Warning    string                `json:"warning,omitempty"` // who else owns the object, or may
 }
 
 // FieldDrift is the recorded and the live value of a field, "(sensitive)" on both
@@ -90,6 +93,7 @@ func (r *Refresh) run(ctx context.Context, g *graph.Graph, s *state.Snapshot) (*
 		find: r.Provider, access: r.Access, owner: r.Owner, schemas: r.Schemas, secrets: r.Secrets, timeout: r.NodeTimeout, grace: r.DrainGrace,
 	}
 	defer r.sessions.close()
+	r.owners = &ownership{self: r.Owner, own: s, stacks: r.Stacks, schemas: r.Schemas}
 	seal := r.sealer(ctx, s)
 	if err := r.sessions.checkAccounts(ctx, s.Halves(), seal.values); err != nil {
 		return nil, r.Secrets.scrubbed(err)
@@ -152,6 +156,11 @@ func (r *Refresh) node(ctx context.Context, s *state.Snapshot, row *state.Row, s
 	found := &NodeDrift{NodeID: row.ID, Kind: Missing, Changed: map[string]FieldDrift{}, Observed: []string{}, Unobserved: []string{}}
 	changed := map[string]any{}
 	if exists {
+		claim, err := r.owners.takeMarks(ctx, row, inputs, live)
+		if err != nil {
+			return nil, failed(err, "read", row)
+		}
+		found.Warning = r.Secrets.scrub(claim.text)
 		changed = r.compare(found, seal, row, inputs, outputs, live)
 	}
 	if r.Record == nil {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
 // Partitions is the life cycle of the partitions of one installation: made, ended, purged.
@@ -78,6 +80,11 @@ type Partition struct {
 	EndedAt         time.Time // zero while it lives
 	Serial          int64
 	Resources       int // rows and pending destroys
+}
+
+// ResourceOwner is the owner that the resources of the partition are marked with.
+func (p *Partition) ResourceOwner() model.Owner {
+	return model.Owner{Installation: p.Installation, Namespace: p.Namespace, Partition: p.ID}
 }
 
 // Orphaned reports whether nobody owns the partition and its record is still there.
