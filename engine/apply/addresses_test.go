@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/atlantide-org/atlantide-operator/engine/apply"
+	"github.com/atlantide-org/atlantide-operator/engine/apply/applytest"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -108,6 +110,34 @@ func TestWhatIsPutOffKeepsItsAddress(t *testing.T) {
 			if made := slices.Contains(report.Created, "s:test.Bucket:c"); made != c.made {
 				t.Errorf("made: %v, want %v", made, c.made)
 			}
+		})
+	}
+}
+
+// The late delete of a create-first replace must not take the new object, however its name is written.
+func TestCreateFirstOntoTheSameObject(t *testing.T) {
+	for _, c := range []struct {
+		reason string
+		key    any
+		zone   string
+	}{
+		{"another spelling", "SUM(1)", "x"},
+		{"the same identity behind a reference, at another address", ref("a", "sum"), "y"},
+	} {
+		t.Run(c.reason, func(t *testing.T) {
+			b := newBench(t)
+			b.adjust = func(r *apply.Run) {
+				named := r.Schemas.Type(applytest.Named)
+				named.Identity, named.Address = []string{"key"}, &model.Address{Kind: model.AddressExact, Fields: []string{"key", "zone"}, IgnoreCase: true}
+			}
+			config := func(key any, zone string) []ir.Node {
+				return []ir.Node{thing("a", "k", "1"), first(node("s:test.Named:n", map[string]any{"key": key, "value": "", "zone": zone}))}
+			}
+			b.mustApply(config("sum(1)", "x"))
+			b.world.calls = nil
+			_, err := b.apply(config(c.key, c.zone))
+			wantError(t, err, model.ProviderError, "would be the same object")
+			b.wantCalls()
 		})
 	}
 }

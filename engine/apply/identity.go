@@ -28,9 +28,11 @@ func (res *resolver) oneObject(old *state.Row, inputs map[string]any) bool {
 	}
 	was, inputs := schema.Coerce(res.inputsOf(old)), schema.Coerce(inputs)
 	if address, known := schema.ObjectAddress(was); known {
-		now, known := schema.ObjectAddress(inputs)
-		return known && now == address
+		if now, known := schema.ObjectAddress(inputs); known && now == address {
+			return true
+		}
 	}
+	// Different addresses prove nothing: two aliases may lead to one account.
 	identity := schema.IdentityFields()
 	for _, field := range identity {
 		if name, known := was[field]; !known || name == nil || !ir.Equal(name, inputs[field]) {

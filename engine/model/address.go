@@ -13,6 +13,9 @@ type Address struct {
 	// Roots, of AddressPath, are the absolute names of the folder that relative paths start
 	// from. It has several if a link leads to it.
 	Roots []string `json:"roots,omitzero"`
+	// IgnoreCase and OptionalSuffix, of AddressExact, say which spellings of a text name one object.
+	IgnoreCase     bool   `json:"ignore_case,omitzero"`
+	OptionalSuffix string `json:"optional_suffix,omitzero"`
 }
 
 // AddressKind says when two addresses are the same.
@@ -41,6 +44,12 @@ func (a *Address) Of(inputs map[string]any) (string, bool) {
 		v, present := inputs[name]
 		if !present || HasHandle(v) {
 			return "", false
+		}
+		if text, ok := v.(string); ok {
+			if a.IgnoreCase {
+				text = strings.ToLower(text)
+			}
+			v = strings.TrimSuffix(text, a.OptionalSuffix)
 		}
 		parts[i] = Repr(v)
 	}

@@ -69,6 +69,10 @@ func (r *renames) follow(n *ir.Node) error {
 		if other := r.moves[old]; other != "" {
 			return refusedAlias(n.ID, "%s and %s both have the alias %s, and one object cannot become two; leave it to the one that is that object", other, n.ID, old)
 		}
+		if boundToID(r.snapshot, old) {
+			return refusedAlias(n.ID, "%s has the alias %s, whose create was never confirmed, and what it may have made is found by that id only; "+
+				"apply under the old name first, then rename", n.ID, old)
+		}
 		r.moves[old] = n.ID
 		n = r.doc.Node(old)
 	}

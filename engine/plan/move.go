@@ -79,10 +79,18 @@ func checkMove(s *state.Snapshot, from, to string) error {
 		return refuse("%+.200q cannot become a %+.80q; a move changes stack and name only", from, model.TypeOf(to))
 	case len(halvesOf(s, to)) > 0:
 		return refuse("the state already has %+.200q; choose another id, or move that node away first", to)
+	case boundToID(s, from):
+		return refuse("the create of %+.200q was never confirmed, and what it may have made is found by that id only; apply or destroy it first", from)
 	case dependsOn(s, from, to, map[string]bool{}):
 		return refuse("%+.200q is recorded to depend on %+.200q and would depend on itself; choose another id", from, to)
 	}
 	return nil
+}
+
+// boundToID reports whether a rename could lose an object: in a cloud account, what an unconfirmed
+// create made is recognised by a tag with the node id (providers.md 1.7).
+func boundToID(s *state.Snapshot, id string) bool {
+	return slices.ContainsFunc(halvesOf(s, id), func(row *state.Row) bool { return row.Account != "" && row.Unconfirmed() })
 }
 
 // halvesOf are the row of a node and its old half, as far as they are recorded.

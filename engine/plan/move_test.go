@@ -165,3 +165,27 @@ func TestMoveSecrets(t *testing.T) {
 		})
 	}
 }
+
+func TestRenameOfAnUnconfirmedRow(t *testing.T) {
+	for _, tc := range []struct {
+		why, account          string
+		wasConfirmed, refused bool
+	}{
+		{why: "its object is tagged with the old id", account: "111", refused: true},
+		{why: "after an interrupted delete the object is known", account: "111", wasConfirmed: true},
+		{why: "a file has no tag"},
+	} {
+		c := network()
+		s := applied(t, c)
+		row := s.Rows[fileID]
+		row.Status, row.Account, row.WasConfirmed = state.StatusCreating, tc.account, tc.wasConfirmed
+		rename(c, fileID)
+		_, aliased := c.plan(t, s)
+		_, moved := plan.NewMove(s, fileID, newID, plan.Secrets{})
+		for _, err := range []error{aliased, moved} {
+			if (err != nil) != tc.refused || err != nil && !strings.Contains(err.Error(), "never confirmed") {
+				t.Errorf("%s: %v", tc.why, err)
+			}
+		}
+	}
+}

@@ -33,6 +33,7 @@ func New() *model.ProviderSchema {
 	}
 	for _, t := range s.Types {
 		deriveOutputs(t)
+		t.Address = address(t.Class)
 	}
 	return s
 }
