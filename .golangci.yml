@@ -9,7 +9,7 @@ run:
 linters:
   default: all
   disable:
-    # Style that design.md settles otherwise.
+    # Style that CONTRIBUTING.md settles otherwise.
     - embeddedstructfieldcheck  # an embedded position needs no blank line after it
     - err113              # errors are *model.Error with kind and class, made where they arise; sentinels would say less
     - exhaustruct_v5      # absent fields have meaning here; spelling out zero values hides what matters

@@ -101,7 +101,7 @@ func TestEveryRecordedArtifactIsTaken(t *testing.T) {
 	}
 }
 
-// Everything that an artifact has beside its nodes comes through (cli.md 21, 152).
+// Everything that an artifact has beside its nodes comes through (cli.md 15).
 func TestAnArtifactIsWhatItWasBuiltFrom(t *testing.T) {
 	d := newDesk(t)
 	c := d.compileText(`

@@ -81,7 +81,7 @@ func TestEnv(t *testing.T) {
 	}{
 		{why: "T-209 allowed", allow: []string{"OTHER", "APP_*"}, name: "APP_TOKEN", want: "t"},
 		{why: "empty is a value", allow: []string{"APP_*"}, name: "APP_EMPTY"},
-		{why: "X-53, cli 169: nothing allows it, though it is there", name: "HOME", texts: []string{"'HOME'", "[secrets.env]"}},
+		{why: "X-53: nothing allows it, though it is there", name: "HOME", texts: []string{"'HOME'", "[secrets.env]"}},
 		{why: "the whole name", allow: []string{"APP"}, name: "APP_TOKEN", texts: []string{"[secrets.env]"}},
 		{why: "the whole name, from its start", allow: []string{"TOKEN"}, name: "APP_TOKEN", texts: []string{"[secrets.env]"}},
 		{why: "case counts", allow: []string{"app_*"}, name: "APP_TOKEN", texts: []string{"[secrets.env]"}},

@@ -122,7 +122,7 @@ func TestRelease(t *testing.T) {
 	w.Expect(*w.live().Spec.LeaseTransitions).To(Equal(int32(2)))
 }
 
-// A late release of an old run does not free the lock of a new one (O-10, X-6).
+// A late release of an old run does not free the lock of a new one (O-10).
 func TestReleaseAfterTakeover(t *testing.T) {
 	w := newWorld(t)
 	old := w.acquire(w.operator("pod_1"))

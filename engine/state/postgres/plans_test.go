@@ -73,7 +73,7 @@ func TestHistoryIsBounded(t *testing.T) {
 	}
 }
 
-// the look at the record and the write are one step; a proposal that waits for
+// O-2: the look at the record and the write are one step; a proposal that waits for
 // another one sees it.
 func TestProposalWaitsForAnother(t *testing.T) {
 	g := NewWithT(t)
