@@ -34,11 +34,10 @@ func (r *Reconciler) delete(ctx context.Context, sc *scope) outcome {
 	case !found:
 		return r.removeFinalizer(ctx, sc, state.EndedDestroyed, nil)
 	}
-	current, err := r.Store.Plans().Current(ctx, sc.partition())
+	current, err := r.currentPlan(ctx, sc)
 	if err != nil {
 		return errorOutcome(err, stageDestroy)
 	}
-	sc.used = usedUnder(current, sc.approval)
 	if err := r.reserveMemory(ctx, sc); err != nil {
 		return errorOutcome(err, stageDestroy)
 	}
@@ -85,8 +84,7 @@ func (r *Reconciler) orphan(ctx context.Context, sc *scope, snapshot *state.Snap
 // gates as any plan.
 func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.PlanRecord, snapshot *state.Snapshot) outcome {
 	// Secrets of the Stack may be gone before it; without its keys nothing sealed opens.
-	var err error
-	if sc.session, err = r.Secrets.Open(ctx, sc.stack, sc.partition()); err != nil {
+	if err := r.openSecrets(ctx, sc); err != nil {
 		return errorOutcome(err, stageDestroy)
 	}
 	if err := sc.memory.set(ctx, sc, forPlan, recordSize(len(snapshot.Rows))); err != nil {
@@ -184,7 +182,7 @@ func (r *Reconciler) removeFinalizer(ctx context.Context, sc *scope, why state.E
 		return r.Client.Patch(ctx, next, client.MergeFromWithOptions(from, client.MergeFromWithOptimisticLock{}))
 	}
 	err := remove(sc.stack)
-	if apierrors.IsConflict(err) && sc.ran { // progress reports have moved the resourceVersion
+	if apierrors.IsConflict(err) && sc.ran() { // progress reports have moved the resourceVersion
 		live := &v1alpha1.Stack{}
 		if err = r.Live.Get(ctx, sc.key(), live); err == nil && live.UID == sc.stack.UID {
 			err = remove(live)

@@ -13,6 +13,7 @@
 //
 // A reconcile, on a worker:
 //   - reconciler.go: Reconcile, the order of its steps, and the fast path; start here
+//   - scope.go: the state of one reconcile, and which step sets each part
 //   - requests.go: the table of request annotations; cancel and unlock
 //   - defaults.go: defaults and limits of spec fields
 //   - restart.go: the fast path for steady Stacks after a restart

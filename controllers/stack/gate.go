@@ -84,7 +84,7 @@ func (r *Reconciler) checkRecord(ctx context.Context, n *run) error {
 	if !moved {
 		return staleHead("the plan was superseded")
 	}
-	n.started, n.scope.ran = true, true
+	n.started = true
 	r.logStart(ctx, n)
 	r.reportApproval(ctx, n)
 	return nil

@@ -43,10 +43,9 @@ func (r *Reconciler) plan(ctx context.Context, sc *scope) (*planned, error) {
 		return nil, err
 	}
 	pl := &planned{}
-	if pl.current, err = r.Store.Plans().Current(ctx, sc.partition()); err != nil {
+	if pl.current, err = r.currentPlan(ctx, sc); err != nil {
 		return nil, err
 	}
-	sc.used = usedUnder(pl.current, sc.approval)
 	if pl.compilation, err = r.resolve(ctx, sc); err != nil {
 		return nil, err
 	}
@@ -59,7 +58,7 @@ func (r *Reconciler) plan(ctx context.Context, sc *scope) (*planned, error) {
 	if err := sc.memory.set(ctx, sc, forPlan, recordSize(len(pl.compilation.Document.Nodes)+len(snapshot.Rows))); err != nil {
 		return nil, err
 	}
-	if sc.session, err = r.Secrets.Open(ctx, sc.stack, sc.partition()); err != nil {
+	if err := r.openSecrets(ctx, sc); err != nil {
 		return nil, err
 	}
 	pl.plan, err = r.planOf(ctx, sc, pl.compilation, snapshot)
@@ -89,8 +88,8 @@ const maxNodes = 25_000
 // it came to is remembered. The error of a configuration that cannot be compiled is as good
 // as a compilation: evaluating it again comes to the same.
 func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) (*ir.Compilation, error) {
-	if sc.compiled != nil && sc.compiled.revision == from.Digest {
-		return sc.compiled.compilation, sc.compiled.err
+	if sc.config.compiled != nil && sc.config.compiled.revision == from.Digest {
+		return sc.config.compiled.compilation, sc.config.compiled.err
 	}
 	inputs, err := source.Inputs(sc.stack)
 	if err != nil {
@@ -115,13 +114,13 @@ func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) 
 	if err := sc.memory.set(ctx, sc, forCompilation, c.compilation.HeapSize()); err != nil {
 		return nil, err
 	}
-	sc.compiled = c
+	sc.config.compiled = c
 	if c.err != nil {
 		return nil, c.err
 	}
-	sc.warnings = c.compilation.Warnings
+	sc.config.warnings = c.compilation.Warnings
 	if unread := unreadInputs(inputs, c.compilation.Inputs); unread != "" {
-		sc.warnings = append(slices.Clone(sc.warnings), unread)
+		sc.config.warnings = append(slices.Clone(sc.config.warnings), unread)
 	}
 	return c.compilation, nil
 }
@@ -172,7 +171,7 @@ func (sc *scope) warn(p *plan.Plan) {
 	for i, warning := range p.Warnings {
 		p.Warnings[i] = forTenant(warning)
 	}
-	for _, warning := range sc.warnings {
+	for _, warning := range sc.config.warnings {
 		if !slices.Contains(p.Warnings, warning) {
 			p.Warnings = append(p.Warnings, warning)
 		}
@@ -257,7 +256,7 @@ func stackNames(c *ir.Compilation) []string {
 // idle is the outcome of a plan with nothing to do. A plan that waited so far is not to
 // be read as waiting any more.
 func (r *Reconciler) idle(ctx context.Context, sc *scope, pl *planned, record *state.PlanRecord) outcome {
-	o := sc.unlessSecretsMissing(steady(sc.found.state.Resources, sc.warnings))
+	o := sc.unlessSecretsMissing(steady(sc.found.state.Resources, sc.config.warnings))
 	r.markApplied(ctx, sc, pl.plan)
 	waited := awaited(&sc.stack.Status)
 	if waited == "" && !r.Views.Outdated(ctx, sc.stack) {
@@ -274,7 +273,7 @@ func (r *Reconciler) idle(ctx context.Context, sc *scope, pl *planned, record *s
 		sc.found.lastApplied = appliedStatus(record, metav1.NewTime(record.Updated), sc.found.state.Serial)
 		return o
 	}
-	sc.found.idle = !sc.viewPending
+	sc.found.idle = !sc.view.retry
 	return o
 }
 

@@ -17,19 +17,19 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// publishView publishes the plan view, and leaves in sc.viewErr why it could not. A ConfigMap that is in
+// publishView publishes the plan view, and leaves in sc.view.err why it could not. A ConfigMap that is in
 // the way is reported once; any other failure is tried again.
 func (r *Reconciler) publishView(ctx context.Context, sc *scope, view planview.View) {
-	sc.viewErr = r.Views.Publish(ctx, sc.stack, view)
+	sc.view.err = r.Views.Publish(ctx, sc.stack, view)
 	switch {
-	case sc.viewErr == nil:
-	case errors.Is(sc.viewErr, planview.ErrForeign):
-		if note := errorLine(sc.viewErr); r.cache.events.IsNew(sc.key(), v1alpha1.EventPlanViewNotOwned, note) {
+	case sc.view.err == nil:
+	case errors.Is(sc.view.err, planview.ErrForeign):
+		if note := errorLine(sc.view.err); r.cache.events.IsNew(sc.key(), v1alpha1.EventPlanViewNotOwned, note) {
 			r.emit(sc.stack, notice.Warning(v1alpha1.EventPlanViewNotOwned, "Plan", note))
 		}
 	default:
-		sc.viewPending = true
-		ctrl.LoggerFrom(ctx).Error(sc.viewErr, "cannot publish the plan view")
+		sc.view.retry = true
+		ctrl.LoggerFrom(ctx).Error(sc.view.err, "cannot publish the plan view")
 	}
 }
 
@@ -42,7 +42,7 @@ func (r *Reconciler) publishViewBeforeRun(ctx context.Context, sc *scope, pl *pl
 		return nil // the view is written once, after the run
 	}
 	r.publishView(ctx, sc, planview.View{Digest: record.ChangesetDigest, Plan: pl.plan})
-	if err := sc.viewErr; v.approved() && err != nil && !errors.Is(err, planview.ErrForeign) && !apierrors.IsForbidden(err) {
+	if err := sc.view.err; v.approved() && err != nil && !errors.Is(err, planview.ErrForeign) && !apierrors.IsForbidden(err) {
 		return model.Errorf(model.AtlantideError, model.ClassTransient, "the approved plan runs once its view is restored: %w", err)
 	}
 	return nil
@@ -65,8 +65,8 @@ func (sc *scope) howToRead() string {
 	switch {
 	case !planview.Enabled(sc.stack):
 		return "to read it, set spec.planView.publish to ConfigMap"
-	case sc.viewErr != nil:
-		return "its view is missing or wrong: " + clip.To(errorLine(sc.viewErr), clip.MaxMessage/2)
+	case sc.view.err != nil:
+		return "its view is missing or wrong: " + clip.To(errorLine(sc.view.err), clip.MaxMessage/2)
 	}
 	return fmt.Sprintf(`read it with: kubectl -n %s get configmap %s -o 'jsonpath={.data.plan\.txt}'`, sc.stack.Namespace, planview.Name(sc.stack.Name))
 }

@@ -231,7 +231,7 @@ func TestPurgeIsAnsweredOnce(t *testing.T) {
 		s := stackAt(1)
 		s.Namespace, s.Name, s.UID = store.namespace, "asker", types.UID(c.uid)
 		asksToPurge(c.asks)(s)
-		sc := r.newScope(s)
+		sc := r.newScope(s, nil)
 		r.handleRequests(t.Context(), sc)
 		if echoed := sc.found.purge == request.Token(c.asks); echoed != c.echoed || sc.retryBookkeeping == c.echoed {
 			t.Errorf("%s: echo %q, tried again: %t", c.reason, sc.found.purge, sc.retryBookkeeping)

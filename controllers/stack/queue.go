@@ -89,7 +89,7 @@ func (r *Reconciler) startupClass(s *v1alpha1.Stack) fairqueue.Class {
 	if !s.DeletionTimestamp.IsZero() || s.Generation != s.Status.ObservedGeneration {
 		return fairqueue.Edit
 	}
-	sc := r.newScope(s)
+	sc := r.newScope(s, nil)
 	return r.requests.Urgency(sc, sc.requests, s.Status.Requests)
 }
 

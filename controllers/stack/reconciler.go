@@ -25,7 +25,6 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/runner"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/secrets"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/statuswriter"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
@@ -159,55 +158,6 @@ func New(r Reconciler) *Reconciler {
 	return &r
 }
 
-// scope is one reconcile under way.
-type scope struct {
-	stack       *v1alpha1.Stack      // as last read or written
-	was         v1alpha1.StackStatus // as it was told to people before
-	approval    string               // the approval annotation at the start, as a token
-	used        bool                 // the recorded plan was started under that approval
-	requests    request.Set
-	active      *run            // started by an earlier reconcile and still going on; nil = none
-	epoch       int64           // of the lock that this reconcile's own run took
-	bound       state.Partition // as it was at the start; zero until bind or findPartition
-	found       findings
-	fingerprint fingerprint
-	compiled    *compiled        // nil before the configuration was compiled
-	warnings    []string         // about the configuration
-	session     *secrets.Session // nil until secrets were opened
-	loaded      bool             // state was read
-	memory      *reservation     // that is reserved; nil = none
-	ran         bool             // a plan was started
-	survey      string           // of what a run left that ended without a word; "" without one
-	viewErr     error            // why the last view could not be published
-	// viewPending says that a view could not be published, unrecorded that what became of a
-	// run could not be written down or read back. Neither changes an outcome; such a
-	// reconcile is not remembered, so that the next one tries again.
-	viewPending, retryBookkeeping bool
-}
-
-func (sc *scope) key() types.NamespacedName { return client.ObjectKeyFromObject(sc.stack) }
-
-// ownerOf is who the resources of a Stack belong to.
-func (r *Reconciler) ownerOf(sc *scope) model.Owner {
-	return model.Owner{Installation: r.Installation, Namespace: sc.stack.Namespace, Partition: sc.partition()}
-}
-
-// secrets are those of the reconcile; nil until they were opened.
-func (sc *scope) secrets() engine.Secrets {
-	if sc.session == nil {
-		return nil
-	}
-	return sc.session
-}
-
-func (r *Reconciler) newScope(stack *v1alpha1.Stack) *scope {
-	requests := r.requests.Read(stack)
-	token := requests[v1alpha1.RequestApprove].Token
-	return &scope{stack: stack, was: stack.Status, requests: requests, approval: token, fingerprint: fingerprint{
-		Vector: withStack(version.Vector{}, stack), approval: token,
-	}}
-}
-
 // Reconcile handles one Stack. It plans, and leaves the run of a plan to the runner.
 func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (ctrl.Result, error) {
 	key := req.NamespacedName
@@ -228,8 +178,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (ctrl
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	sc := r.newScope(stack)
-	if sc.active = active; active != nil {
+	sc := r.newScope(stack, active)
+	if active != nil {
 		return r.reconcileDuringRun(ctx, sc)
 	}
 	defer func() {
@@ -322,7 +272,7 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 func (r *Reconciler) judge(sc *scope, needed bool, previous, record *state.PlanRecord) verdict {
 	a := approval{
 		given: sc.approval, handled: sc.stack.Status.LastHandledApproval, pending: lastPending(&sc.stack.Status, previous),
-		early: sc.stack.Status.EarlyApproval, used: sc.used, now: r.Now(),
+		early: sc.stack.Status.EarlyApproval, used: sc.approvalUsed, now: r.Now(),
 	}
 	sc.found.approval = &handledApproval{
 		digest: a.handledBy(record.ChangesetDigest), early: a.waitsBeside(record.ChangesetDigest), superseded: a.superseded(record.ChangesetDigest),
@@ -337,7 +287,7 @@ func (r *Reconciler) judge(sc *scope, needed bool, previous, record *state.PlanR
 // echoUsed writes the echo of an approval that a run was started under, when only the
 // record of that run says so: the next record takes its place.
 func (r *Reconciler) echoUsed(ctx context.Context, sc *scope) error {
-	if !sc.used || sc.stack.Status.LastHandledApproval == sc.approval {
+	if !sc.approvalUsed || sc.stack.Status.LastHandledApproval == sc.approval {
 		return nil
 	}
 	next := *sc.stack.Status.DeepCopy()

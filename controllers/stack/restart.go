@@ -29,7 +29,7 @@ func (r *Reconciler) steadyAfterRestart(ctx context.Context, sc *scope) (outcome
 	}
 	// The artifact with its revision, and the generation, are the head that was planned and
 	// recorded before status said so.
-	if len(sc.warnings) > 0 || artifactOf(sc.fingerprint.Head) != *sc.stack.Status.Artifact {
+	if len(sc.config.warnings) > 0 || artifactOf(sc.fingerprint.Head) != *sc.stack.Status.Artifact {
 		return outcome{}, false
 	}
 	serial, unchanged, err := r.Engine.Unchanged(ctx, engine.UnchangedRequest{

@@ -86,6 +86,7 @@ type run struct {
 
 func (r *Reconciler) newRun(sc *scope, pl *planned, record *state.PlanRecord, v verdict, operation string) *run {
 	n := &run{scope: sc, planned: pl, record: record, verdict: v, operation: operation}
+	sc.run = n
 	decision := v1alpha1.PlanNotRequired
 	if v.approved() {
 		decision = v1alpha1.PlanApproved
@@ -121,7 +122,6 @@ func (r *Reconciler) placeOf(n *run) engine.Place {
 // before it left. A run does not depend on it.
 func (r *Reconciler) publishLock(ctx context.Context, n *run, fence model.Fence) {
 	sc := n.scope
-	sc.epoch = fence.Epoch
 	n.epoch.Store(fence.Epoch)
 	o := outcome{
 		reason: v1alpha1.ReasonProgressing, message: "plan " + sc.found.plan.Text + " is being applied",

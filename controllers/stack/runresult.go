@@ -32,7 +32,7 @@ func (r *Reconciler) runSucceeded(ctx context.Context, n *run, result *engine.Re
 	if sc.session.Unresolved() != nil { // perhaps the secret of a node that is gone now: the next plan tells
 		return unfinished(sc.found.plan.Text, nil)
 	}
-	return applied(sc.found.state.Resources, sc.warnings, sc.found.plan.Text)
+	return applied(sc.found.state.Resources, sc.config.warnings, sc.found.plan.Text)
 }
 
 // remaining names what a plan after a run would do, from what the run saw of source and

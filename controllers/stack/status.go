@@ -24,7 +24,7 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 		r.forget(sc.key())
 		return ctrl.Result{}, nil
 	}
-	if ctx.Err() != nil && o.failed != nil && !sc.ran {
+	if ctx.Err() != nil && o.failed != nil && !sc.ran() {
 		return ctrl.Result{}, nil // it failed because the operator stops; the next one looks again
 	}
 	ctx, cancel := context.WithTimeout(detached(ctx), recordTimeout)
@@ -46,7 +46,7 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 	if written || o.failed != nil {
 		logOutcome(ctx, sc.stack, o)
 	}
-	if err != nil || o.concluded == 0 || sc.viewPending || sc.retryBookkeeping {
+	if err != nil || o.concluded == 0 || sc.view.retry || sc.retryBookkeeping {
 		r.cache.seen.Forget(sc.key())
 	} else {
 		r.cache.seen.Put(sc.key(), sc.fingerprintOf(o.concluded))
@@ -68,7 +68,7 @@ func (r *Reconciler) delayAfter(sc *scope, o outcome) time.Duration {
 	}
 	after := schedule.Delay(o.requeue, count)
 	// What is missing is written again soon; a view that nobody waits for can take the interval.
-	hurry := sc.retryBookkeeping || sc.viewPending && (after == 0 || o.concluded == concludedWaiting)
+	hurry := sc.retryBookkeeping || sc.view.retry && (after == 0 || o.concluded == concludedWaiting)
 	if first := schedule.Delay(retry.Backoff, 1); hurry && (after == 0 || after > first) {
 		after = first
 	}
@@ -91,11 +91,11 @@ func (r *Reconciler) forget(key types.NamespacedName) {
 // planned again without a change. One that is steady and reads no secrets will not be.
 func (r *Reconciler) keepCompiled(sc *scope, o outcome) {
 	switch {
-	case sc.compiled == nil:
+	case sc.config.compiled == nil:
 	case o.concluded == concludedSteady && sc.fingerprint.Due.IsZero():
 		r.compilations.drop(sc.key())
 	default:
-		r.compilations.put(sc.key(), sc.compiled)
+		r.compilations.put(sc.key(), sc.config.compiled)
 		r.memoryPool.budget.Reclaim()
 	}
 }
@@ -111,7 +111,7 @@ func (r *Reconciler) writeOutcome(ctx context.Context, sc *scope, o outcome) (wr
 		return nextStatus(was, sc.stack, sc.found, o, r.Now())
 	}
 	return r.status.Update(ctx, sc.stack, next, func(live *v1alpha1.Stack) bool {
-		if showsLock(&live.Status, sc.epoch) {
+		if showsLock(&live.Status, sc.lockEpoch()) {
 			return true // only this process wrote since the run began
 		}
 		sc.was = live.Status
