@@ -2,6 +2,7 @@ package apply
 
 import (
 	"context"
+	"errors"
 	"maps"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -22,13 +23,15 @@ func (cl *caller) makeBeside(ctx context.Context, row *state.Row, inputs map[str
 }
 
 // makeOr writes withdrawal if the create made nothing, because the object is somebody else's
-// (providers.md 1.7, rule 3).
+// (providers.md 1.7, rule 3) or because its first try had no effect.
 func (cl *caller) makeOr(ctx context.Context, row *state.Row, inputs map[string]any, left *state.Row, proved bool, withdrawal state.Batch) error {
 	cl.ledger.note(func() { cl.ledger.tried[row.ID] = true })
 	request := cl.request(row, inputs, left)
 	request.Attempt = row.Attempt // a row of an older release may have none
 	outputs, err := cl.mutate(ctx, "create", row, proved, request, model.Operations.Create)
 	fault := model.FaultOf(err)
+	foreign := fault != nil && fault.Kind == model.FaultAlreadyExists
+	untouched := left == nil && errors.As(err, new(model.NoEffectError))
 	switch {
 	case err == nil:
 		row.Outputs = outputs
@@ -36,10 +39,12 @@ func (cl *caller) makeOr(ctx context.Context, row *state.Row, inputs map[string]
 	case len(outputs) > 0:
 		row.Outputs = overlaid(outputsOf(row), outputs) // an earlier try may have got further
 		return cl.journal.alongside(err, state.Batch{PutRows: []*state.Row{row}})
-	case fault == nil || fault.Kind != model.FaultAlreadyExists:
+	case !foreign && !untouched:
 		return err
 	case outputs == nil: // there were some, which cannot be stored
 		return err
+	case foreign:
+		err = hinted(err, "nothing was made; import the object that exists, or choose another name")
 	}
 	cl.ledger.note(func() {
 		delete(cl.ledger.tried, row.ID)
@@ -47,7 +52,7 @@ func (cl *caller) makeOr(ctx context.Context, row *state.Row, inputs map[string]
 			cl.ledger.report.orphan(row.ID, "what an earlier run recorded of it is forgotten: its provider says that the object is somebody else's")
 		}
 	})
-	return cl.journal.alongside(hinted(err, "nothing was made; import the object that exists, or choose another name"), withdrawal)
+	return cl.journal.alongside(err, withdrawal)
 }
 
 // request is the argument of a call; recorded is nil for a node without a row. Recorded

@@ -180,7 +180,11 @@ func (x *execution) openProviders() error {
 		if !c.Actionable() || schema == nil || c.Action == plan.Delete && schema.Kind == model.KindData {
 			continue
 		}
-		if _, err := x.sessions.get(x.control.stopped, schema.Provider); err != nil && x.control.stopped.Err() == nil {
+		session, err := x.sessions.get(x.control.stopped, schema.Provider)
+		if err == nil {
+			err = x.checkInputs(session, schema, c)
+		}
+		if err != nil && x.control.stopped.Err() == nil {
 			return err
 		}
 		if x.sessions.accounts(x.control.stopped, schema.Provider) != nil {
@@ -193,6 +197,20 @@ func (x *execution) openProviders() error {
 	// Unchanged rows count too, or a new node would be made in another account than its neighbours.
 	rows := slices.DeleteFunc(x.plan.Snapshot.Halves(), func(row *state.Row) bool { return !withAccounts[row.Provider] })
 	return x.sessions.checkAccounts(x.control.stopped, rows, x.resolver.before)
+}
+
+// checkInputs asks the provider whether a create or an update is bound to fail.
+func (x *execution) checkInputs(session *model.Session, schema *model.ResourceType, c *plan.Change) error {
+	if session.Check == nil || c.Desired == nil {
+		return nil
+	}
+	err := session.Check(&model.Request{Node: model.NodeOf(c.NodeID), Owner: x.sessions.owner, Inputs: c.Desired.Properties})
+	if err == nil {
+		return nil
+	}
+	e := model.Errorf(model.ProviderError, model.ClassOf(err), "%s: %w; nothing was changed", c.NodeID, err)
+	e.NodeID, e.Op, e.ResourceType = c.NodeID, string(c.Action), schema.Name
+	return e
 }
 
 // pass asks the lock and the gate whether a phase may begin.

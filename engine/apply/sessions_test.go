@@ -216,6 +216,50 @@ func TestAlreadyExists(t *testing.T) {
 	})
 }
 
+func TestCreateWithoutEffect(t *testing.T) {
+	none := model.NoEffectError{Err: errBroken}
+	for _, c := range []struct {
+		reason string
+		tries  []error
+		rows   map[string]string
+	}{
+		{"the row of a first try goes", []error{none}, map[string]string{}},
+		{"an earlier try may have made the object", []error{errBroken, none}, map[string]string{"a": "creating"}},
+	} {
+		t.Run(c.reason, func(t *testing.T) {
+			b := newBench(t)
+			for _, result := range c.tries {
+				b.failCall("create a", result)
+				if _, err := b.apply([]ir.Node{thing("a", "k", "1")}); err == nil {
+					t.Fatal("the apply succeeded")
+				}
+			}
+			b.wantStatuses(c.rows)
+		})
+	}
+}
+
+// Nothing is destroyed for a replacement that its provider knows to be impossible.
+func TestSessionCheck(t *testing.T) {
+	b := newBench(t)
+	before := []ir.Node{thing("a", "k", "1")}
+	b.mustApply(before)
+	b.adjust = func(r *apply.Run) {
+		r.Provider = b.opening(func(_ model.Settings, _ model.Credentials, s *model.Session) error {
+			s.Check = func(*model.Request) error {
+				return &model.Fault{Kind: model.FaultValidation, Message: "key is too long"}
+			}
+			return nil
+		})
+	}
+	_, err := b.apply([]ir.Node{thing("a", "k2", "1")})
+	if e := failureOf(t, err, model.ProviderError, "key is too long"); e.Class != model.ClassUser {
+		t.Errorf("class %s", e.Class)
+	}
+	b.wantThings(expected(before))
+	b.mustApply(nil) // a delete is not checked
+}
+
 // A call ends with the timeout of its type and operation, and its row stays marked.
 func TestOperationTimeouts(t *testing.T) {
 	one := []ir.Node{thing("a", "k", "1")}

@@ -108,3 +108,11 @@ func FaultOf(err error) *Fault {
 	f, _ := errors.AsType[*Fault](err)
 	return f
 }
+
+// NoEffectError wraps the error of a create that has certainly changed nothing. After the first
+// try of an attempt the engine withdraws the write-ahead row, which a later try could otherwise
+// take for evidence that an existing object is its own (providers.md 1.7).
+type NoEffectError struct{ Err error }
+
+func (e NoEffectError) Error() string { return e.Err.Error() }
+func (e NoEffectError) Unwrap() error { return e.Err }

@@ -23,6 +23,10 @@ type Session struct {
 	// Accounts are those that the run may reach, by alias; "" is the default one. A resource
 	// chooses by its AliasField. nil = the provider has no accounts.
 	Accounts map[string]Account
+	// Check refuses inputs that a create or update is bound to fail on. An apply calls it for all
+	// of them before its first call, so nothing is destroyed for a replacement that cannot be made.
+	// Pure; values may still hold markers. May be nil.
+	Check func(r *Request) error
 	// Occupied is for a provider whose Delete cannot tell what an attempt made. It reports,
 	// cheaply, whether something may lie where a create would write. The row of such a node is not
 	// written long before its call: after a crash it would claim what was never touched. May be nil.
