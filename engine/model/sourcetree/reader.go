@@ -61,12 +61,9 @@ func (l Limits) orDefault() Limits {
 
 // Text is the content of a file, which must be UTF-8; line ends stay as they are.
 func (r *Reader) Text(ctx context.Context, p string) (string, error) {
-	at, info, err := r.find(p)
+	at, err := r.findFile(p)
 	if err != nil {
 		return "", err
-	}
-	if !info.Mode().IsRegular() {
-		return "", fmt.Errorf("'%s' is %s, not a file", Shown(p), kindOf(info))
 	}
 	var text bytes.Buffer
 	if _, err := r.copyFile(ctx, &text, at, r.Limits.orDefault().TextBytes); err != nil {
@@ -76,6 +73,32 @@ func (r *Reader) Text(ctx context.Context, p string) (string, error) {
 		return "", fmt.Errorf("'%s' is not a text in UTF-8", Shown(p))
 	}
 	return text.String(), nil
+}
+
+// Open opens a file to be streamed, perhaps more than once. The limits do not apply to it.
+func (r *Reader) Open(p string) (io.ReadSeekCloser, error) {
+	at, err := r.findFile(p)
+	if err != nil {
+		return nil, err
+	}
+	f, err := r.Tree.Open(at)
+	if err != nil {
+		return nil, bare(p, err)
+	}
+	seekable, ok := f.(io.ReadSeekCloser)
+	if !ok {
+		return nil, errors.Join(fmt.Errorf("'%s' is in a tree whose files cannot be rewound", Shown(p)), f.Close())
+	}
+	return seekable, nil
+}
+
+// findFile is find for a path that must name a regular file.
+func (r *Reader) findFile(p string) (string, error) {
+	at, info, err := r.find(p)
+	if err == nil && !info.Mode().IsRegular() {
+		err = fmt.Errorf("'%s' is %s, not a file", Shown(p), kindOf(info))
+	}
+	return at, err
 }
 
 // Kind is what a path names.
