@@ -1,7 +1,15 @@
 package aws
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
@@ -45,4 +53,62 @@ func (s Settings) Values() model.Settings {
 	text, _ := json.Marshal(s) // strings, and lists and maps of them, always encode and decode
 	_ = json.Unmarshal(text, &values)
 	return values
+}
+
+// Accounts returns every account by its alias; "" is the default one.
+func (s Settings) Accounts() map[string]Account {
+	accounts := map[string]Account{"": s.Account}
+	for alias, account := range s.Aliases {
+		account.Region = cmp.Or(account.Region, s.Region)
+		accounts[alias] = account
+	}
+	return accounts
+}
+
+// parseSettings is the inverse of Values. Unknown keys are ignored.
+func parseSettings(values model.Settings) (Settings, error) {
+	var s Settings
+	text, err := json.Marshal(values)
+	if err == nil {
+		err = json.Unmarshal(text, &s)
+	}
+	if err := cmp.Or(err, s.check()); err != nil {
+		return s, err
+	}
+	for _, alias := range slices.Sorted(maps.Keys(s.Aliases)) {
+		if alias == "" {
+			return s, errors.New("an alias has no name")
+		}
+		if err := s.Aliases[alias].check(); err != nil {
+			return s, fmt.Errorf("alias %.64q: %w", alias, err)
+		}
+	}
+	return s, nil
+}
+
+func (a Account) check() error {
+	switch {
+	case a.Region != "" && !IsRegion(a.Region):
+		return fmt.Errorf("%.64q is not the name of a region, such as eu-north-1", a.Region)
+	case a.Endpoint != "" && !isEndpoint(a.Endpoint):
+		return errors.New("the endpoint must be an http or https URL without user, query and fragment")
+	case a.ExternalID != "" && a.RoleARN == "":
+		return errors.New("an external id needs the ARN of a role")
+	case slices.ContainsFunc(a.AllowedAccountIDs, func(id string) bool { return !IsAccountID(id) }):
+		return errors.New("an allowed account id must have 12 digits")
+	}
+	return nil
+}
+
+var regionName = regexp.MustCompile(`^[a-z]+(-[a-z]+)+-[0-9]+$`)
+
+// IsRegion reports whether the text has the form of a region's name, as "us-gov-west-1" has.
+func IsRegion(text string) bool { return len(text) <= 32 && regionName.MatchString(text) }
+
+// IsAccountID reports whether the text is 12 digits.
+func IsAccountID(text string) bool { return len(text) == 12 && strings.Trim(text, "0123456789") == "" }
+
+func isEndpoint(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && (u.Scheme == "https" || u.Scheme == "http") && u.Hostname() != "" && u.User == nil && u.RawQuery == "" && u.Fragment == ""
 }
