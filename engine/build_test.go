@@ -80,7 +80,7 @@ func TestTheDocumentedArtifact(t *testing.T) {
 // builds the same file.
 func TestEveryRecordedArtifactIsTaken(t *testing.T) {
 	d := newDesk(t)
-	d.build(aws.New(), random.New(rand.Reader, time.Now))
+	d.build(aws.New(nil), random.New(rand.Reader, time.Now))
 	files, err := filepath.Glob("testdata/conformance/*/*/artifact.atlas")
 	if err != nil || len(files) < 100 {
 		t.Fatalf("%d files, %v", len(files), err)

@@ -66,7 +66,7 @@ type outcome struct {
 }
 
 func serveJobs(in io.Reader, out io.Writer) error {
-	registry, err := providers.NewRegistry(local.NewTenants(os.TempDir(), local.Quota{}), aws.New(), random.New(rand.Reader, time.Now))
+	registry, err := providers.NewRegistry(local.NewTenants(os.TempDir(), local.Quota{}), aws.New(nil), random.New(rand.Reader, time.Now))
 	if err != nil {
 		return err
 	}

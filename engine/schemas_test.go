@@ -22,7 +22,7 @@ import (
 // withAll puts the providers that need no folder beside the one of the desk.
 func (d *desk) withAll() *desk {
 	d.Helper()
-	d.build(random.New(rand.Reader, time.Now), aws.New())
+	d.build(random.New(rand.Reader, time.Now), aws.New(nil))
 	return d
 }
 
@@ -233,13 +233,13 @@ func TestImportsOfProviders(t *testing.T) {
 // locks, writes and calls nothing.
 func TestPlanOnly(t *testing.T) {
 	d := newDesk(t).withAll()
-	body := "from atlantide.providers.aws import SnsTopic\nSnsTopic('t', name='t')\nFile('f', path='f')"
+	body := "from atlantide.providers.aws import Vpc\nVpc('v', cidr_block='10.0.0.0/16')\nFile('f', path='f')"
 	p, err := d.engine.Plan(d.Context(), engine.PlanRequest{Compilation: d.compile(body), Snapshot: d.snapshot(), OnFailure: plan.OnFailureHalt})
 	if err != nil || !p.HasPending() {
 		t.Fatalf("plan %v, %v", p, err)
 	}
 	_, err = d.engine.Apply(d.Context(), d.request(body))
-	wantKind(t, err, model.ProviderError, "s:aws.SnsTopic:t")
+	wantKind(t, err, model.ProviderError, "s:aws.Vpc:v")
 	if model.ClassOf(err) != model.ClassUser || !strings.Contains(err.Error(), "later release") {
 		t.Errorf("error %v", err)
 	}

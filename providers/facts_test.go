@@ -95,7 +95,7 @@ func builtIn(t *testing.T) *model.Schemas {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := providers.NewRegistry(project, random.New(rand.Reader, time.Now), aws.New())
+	r, err := providers.NewRegistry(project, random.New(rand.Reader, time.Now), aws.New(nil))
 	if err != nil {
 		t.Fatal(err)
 	}

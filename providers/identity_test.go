@@ -21,7 +21,7 @@ func TestEveryTypeSaysWhatItsObjectsAreToldBy(t *testing.T) {
 		t.Fatal(err)
 	}
 	inStateAlone := []string{"local.Null", "local.SourceFile"}
-	for _, schema := range []*model.ProviderSchema{files.Schema(), aws.New().Schema(), random.New(rand.Reader, time.Now).Schema()} {
+	for _, schema := range []*model.ProviderSchema{files.Schema(), aws.New(nil).Schema(), random.New(rand.Reader, time.Now).Schema()} {
 		for _, typ := range schema.Types {
 			identity := typ.IdentityFields()
 			for _, name := range identity {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/providers"
-	"github.com/atlantide-org/atlantide-operator/providers/aws"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
 	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 	"github.com/atlantide-org/atlantide-operator/providers/random"
@@ -86,7 +85,7 @@ func TestCount(t *testing.T) {
 
 // A type that a plan lets through must have operations, and one that has them is let through.
 func TestEveryTypeHasOperationsOrIsPlanOnly(t *testing.T) {
-	for _, p := range []providers.Provider{local.NewTenants("", local.Quota{}), random.New(nil, nil), aws.New()} {
+	for _, p := range []providers.Provider{local.NewTenants("", local.Quota{}), random.New(nil, nil)} {
 		session, err := p.Open(t.Context(), nil, model.Credentials{}, model.Owner{Installation: "test", Partition: "p"})
 		if err != nil {
 			t.Fatal(err)

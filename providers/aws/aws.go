@@ -1,48 +1,68 @@
-// Package aws owns the provider "aws": which schema it has and which of its resources
-// it can call AWS for.
+// Package aws owns the provider "aws" as far as it needs no SDK: its settings, and the validation
+// of a config. Package schema declares the types, and package services has their operations.
 //
-// The schema is in package schema below it. This release has no operations: configs
-// compile, hash and plan, and a run that would have to change an AWS resource is
-// refused before it locks anything. The package must never know the engine or
-// Kubernetes.
+// It must never know the SDK, the engine or Kubernetes.
 package aws
 
 import (
 	"context"
+	"errors"
+	"slices"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/providers/aws/schema"
 )
 
-// planOnly is why nothing of AWS can be applied.
-const planOnly = "the aws provider of this release compiles and plans; its operations come with a later release"
-
 // Provider implements providers.Provider.
-type Provider struct{ schema *model.ProviderSchema }
+type Provider struct {
+	schema  *model.ProviderSchema
+	backend Backend
+}
 
-// New is the provider.
-func New() *Provider {
+// Backend calls AWS.
+type Backend interface {
+	// Open is model.Provider.Open for the types of the schema, with settings that are valid.
+	Open(context.Context, *model.ProviderSchema, Settings, model.Credentials, model.Owner) (*model.Session, error)
+}
+
+// planOnly are the classes that have no operations yet.
+var planOnly = []string{
+	"AcmCertificate", "CloudFrontDistribution", "ElasticIp", "InternetGateway", "LambdaFunction", "NatGateway", "OriginAccessControl",
+	"Route53HostedZone", "Route53Record", "RouteTable", "SecurityGroup", "Subnet", "Vpc",
+}
+
+// New returns the provider. A program that only compiles and plans passes a nil backend.
+func New(backend Backend) *Provider {
 	s := schema.New()
 	for _, t := range s.Types {
-		t.PlanOnly = planOnly
+		if slices.Contains(planOnly, t.Class) {
+			t.PlanOnly = "this type compiles and plans; its operations come with a later release"
+		}
 	}
-	return &Provider{schema: s}
+	return &Provider{schema: s, backend: backend}
 }
 
-// Schema is the declaration of the types.
+// Schema returns the declaration of the types.
 func (p *Provider) Schema() *model.ProviderSchema { return p.schema }
 
-// Validate refuses what AWS would refuse although each resource by itself is good.
+// Validate refuses what AWS would refuse although each resource fits its schema.
 func (p *Provider) Validate(_ context.Context, nodes []*model.Request) error { return validate(nodes) }
 
-// Open gives a session without operations: see planOnly.
-func (p *Provider) Open(context.Context, model.Settings, model.Credentials, model.Owner) (*model.Session, error) {
-	return &model.Session{}, nil
+// Open checks the settings, which are those of Settings.Values, and signs in.
+func (p *Provider) Open(ctx context.Context, values model.Settings, credentials model.Credentials, owner model.Owner) (*model.Session, error) {
+	settings, err := parseSettings(values)
+	if err != nil {
+		return nil, model.Errorf(model.ProviderError, model.ClassUser, "invalid settings: %w", err)
+	}
+	if p.backend == nil {
+		return nil, errors.New("this program was built without the AWS services")
+	}
+	return p.backend.Open(ctx, p.schema, settings, credentials, owner)
 }
 
-// refuse is an error that the config's author can mend.
-func refuse(r *model.Request, op, format string, args ...any) *model.Error {
+// refuse returns an error that the config's author can mend.
+func refuse(r *model.Request, format string, args ...any) *model.Error {
 	e := model.Errorf(model.ProviderError, model.ClassUser, format, args...)
-	e.Op, e.ResourceType, e.NodeID = op, r.Node.Type, r.Node.ID
+	e.ResourceType, e.NodeID = r.Node.Type, r.Node.ID
 	return e
 }

@@ -43,7 +43,7 @@ func TestValidate(t *testing.T) {
 			says: []string{"s:aws.RouteTable:a", "'0.0.0.0/0'"}},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
-			err := aws.New().Validate(context.Background(), c.nodes)
+			err := aws.New(nil).Validate(context.Background(), c.nodes)
 			if c.says == nil {
 				if err != nil {
 					t.Fatalf("refused: %v", err)

@@ -19,6 +19,8 @@ import (
 type Options struct {
 	// Local is the provider "local", rooted where the program may write. If nil, local files are refused.
 	Local providers.Provider
+	// AWS has the operations of the provider "aws". If nil, that provider cannot be opened.
+	AWS aws.Backend
 	// CountCall, unless nil, is called before every provider operation; see providers.Count.
 	CountCall func(provider, op string)
 }
@@ -47,5 +49,5 @@ func list(o Options) []providers.Provider {
 	if o.Local == nil {
 		o.Local = local.NewTenants("", local.Quota{})
 	}
-	return []providers.Provider{o.Local, random.New(rand.Reader, time.Now), aws.New()}
+	return []providers.Provider{o.Local, random.New(rand.Reader, time.Now), aws.New(o.AWS)}
 }
