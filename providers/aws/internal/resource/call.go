@@ -1,0 +1,110 @@
+package resource
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/aws/arn"
+
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
+	"github.com/atlantide-org/atlantide-operator/providers/aws/internal/client"
+)
+
+// Call is one operation on one node. The engine has checked its inputs against the schema, so
+// the accessors cannot fail; null gives the zero value.
+type Call struct {
+	*model.Request
+	Caller *client.Account
+
+	schema    *model.ResourceType
+	wasAbsent bool // this call has seen that the object did not exist
+}
+
+// Config returns the configuration of a client for a service in the region of the node.
+func (c *Call) Config(service string) aws.Config {
+	return c.Caller.Config(service, c.Region, c.Request)
+}
+
+// Wait is client.Account.Wait for this call.
+func (c *Call) Wait(ctx context.Context, what string, limit time.Duration, done func() (bool, error)) error {
+	return c.Caller.Wait(ctx, c.Request, what, limit, done)
+}
+
+// ARN returns the ARN of an object in the account and region of the node.
+func (c *Call) ARN(service, resource string) string {
+	return arn.ARN{Partition: c.Caller.Partition, Service: service, Region: c.Region, AccountID: c.Caller.ID, Resource: resource}.String()
+}
+
+// Text returns a string input.
+func (c *Call) Text(field string) string {
+	v, _ := c.Inputs[field].(string)
+	return v
+}
+
+// OptionalText returns a string input, or nil if it is null or empty.
+func (c *Call) OptionalText(field string) *string {
+	if v := c.Text(field); v != "" {
+		return &v
+	}
+	return nil
+}
+
+// Bool returns a boolean input.
+func (c *Call) Bool(field string) bool {
+	v, _ := c.Inputs[field].(bool)
+	return v
+}
+
+// Int returns an integer input.
+func (c *Call) Int(field string) int64 {
+	v, _ := c.Inputs[field].(int64)
+	return v
+}
+
+// Recorded returns a recorded output, or nil.
+func (c *Call) Recorded(output string) any {
+	if c.Prior == nil {
+		return nil
+	}
+	return c.Prior.Outputs[output]
+}
+
+// ObserveText returns the live value of a nullable string input. AWS does not tell null from
+// the empty string, so "not set" is reported as the one that the config uses.
+func (c *Call) ObserveText(field, live string) any {
+	if live == "" && c.Inputs[field] != "" {
+		return nil
+	}
+	return live
+}
+
+// ObserveKey is ObserveText for a KMS key, whose id or alias equals the ARN that ends in it.
+func (c *Call) ObserveKey(field, live string) any {
+	names := func(long, short string) bool {
+		parsed, err := arn.Parse(long)
+		return err == nil && strings.TrimPrefix(parsed.Resource, "key/") == short
+	}
+	if wanted := c.Text(field); names(live, wanted) || names(wanted, live) {
+		return wanted
+	}
+	return c.ObserveText(field, live)
+}
+
+// name returns the object as messages name it: "SqsQueue 'jobs'".
+func (c *Call) name() string {
+	var parts []string
+	for _, field := range c.schema.IdentityFields() {
+		if field != model.AliasField && field != model.RegionField {
+			parts = append(parts, "'"+safetext.Short(c.Text(field), 200)+"'")
+		}
+	}
+	return c.schema.Class + " " + strings.Join(parts, ", ")
+}
+
+// address is equal for two calls about the same object. It leaves out the region, because some
+// names are global.
+func (c *Call) address() string { return fmt.Sprint(c.Caller.ID, " ", c.name()) }
