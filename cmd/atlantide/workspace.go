@@ -9,11 +9,13 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/components"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/providers"
+	"github.com/atlantide-org/atlantide-operator/providers/aws/services"
 	"github.com/atlantide-org/atlantide-operator/providers/builtin"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
 )
@@ -114,7 +116,7 @@ func newRegistry(p *project.Project, database string) (*providers.Registry, erro
 	if err != nil {
 		return nil, err
 	}
-	return builtin.NewRegistry(builtin.Options{Local: files})
+	return builtin.NewRegistry(builtin.Options{Local: files, AWS: services.New(services.Options{Version: version.String()})})
 }
 
 // ambientAccess lets providers act as whoever runs the command.

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/atlantide-org/atlantide-operator/controllers/stack"
+	"github.com/atlantide-org/atlantide-operator/providers/aws/services"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
 )
 
@@ -47,6 +48,7 @@ type options struct {
 	memory          int64
 	memoryTotal     int64
 	runSlots        int
+	awsRate         float64
 	concurrent      int
 	leaseTTL        time.Duration
 	leaseRenew      time.Duration
@@ -81,6 +83,7 @@ func parse(args []string, output io.Writer) (*options, error) {
 	f.Int64Var(&o.fuel, "fuel", 0, fmt.Sprintf("step budget of one evaluation, at most %d; 0 means 5000000", maxFuel))
 	f.IntVar(&o.concurrent, "concurrent", 4, "Stacks that are planned at once")
 	f.IntVar(&o.runSlots, "run-slots", stack.DefaultRunSlots, "runs that go on at once; one namespace gets at most half of them")
+	f.Float64Var(&o.awsRate, "aws-rate-limit", services.DefaultRequestsPerSecond, "requests per second that all Stacks together send to one AWS service, account and region")
 	f.DurationVar(&o.leaseTTL, "lease-ttl", 60*time.Second, "after this much silence of a run's lock another may take it")
 	f.DurationVar(&o.leaseRenew, "lease-renew", 20*time.Second, "time between two renewals of a run's lock")
 	f.DurationVar(&o.leaseGrace, "lease-grace", 10*time.Second, "a run stops this long before its lock may be taken")
@@ -128,6 +131,8 @@ func (o *options) check() error {
 		return fmt.Errorf("--memory must be from 0 to %d", int64(maxMemory))
 	case o.memoryTotal != 0 && o.memoryTotal < minMemoryTotal:
 		return fmt.Errorf("--memory-total must be 0 or at least %d", int64(minMemoryTotal))
+	case !(o.awsRate >= 1 && o.awsRate <= 10_000): //nolint:staticcheck // this form refuses NaN too
+		return fmt.Errorf("--aws-rate-limit must be between 1 and 10000")
 	case o.runSlots < 1:
 		return fmt.Errorf("--run-slots must be at least 1")
 	case o.concurrent < 1:

@@ -20,10 +20,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/cmd/internal/version"
 	"github.com/atlantide-org/atlantide-operator/controllers/stack"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/engine/state/postgres"
+	"github.com/atlantide-org/atlantide-operator/providers/aws/services"
 	"github.com/atlantide-org/atlantide-operator/providers/builtin"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
 )
@@ -101,7 +103,8 @@ func newManager(config *rest.Config, o *options) (manager.Manager, error) {
 
 func addStacks(mgr manager.Manager, config *rest.Config, o *options, installation string, metrics *stack.Metrics, store state.OperatorStore) (*stack.Reconciler, error) {
 	files := local.NewTenants(o.localDataRoot, o.localQuota, local.WithOrphans(store.Unowned))
-	registry, err := builtin.NewRegistry(builtin.Options{Local: files, CountCall: metrics.CountProviderCall})
+	cloud := services.New(services.Options{Version: version.String(), RequestsPerSecond: o.awsRate})
+	registry, err := builtin.NewRegistry(builtin.Options{Local: files, AWS: cloud, CountCall: metrics.CountProviderCall})
 	if err != nil {
 		return nil, err
 	}
