@@ -64,6 +64,7 @@ type Epochs interface {
 	// epoch commits (LS-16). It refuses, with a LockError, an epoch that is not newer than
 	// the claimed one and an acquisition of the same lease object that is not later
 	// (LS-7). Claiming the same fence again succeeds: a lost answer may be asked for again.
+	// A lock that the command line took through Locks is a LockError too, until it ends.
 	Claim(ctx context.Context, partition string, fence model.Fence, leaseUID string, transitions int32) error
 	// ClearHolder ends the fence without starting another; one that is not the
 	// partition's any more is left alone (LS-10).

@@ -36,6 +36,9 @@ type Settings struct {
 	// LockSkewMargin is how long an ended lock is still kept from others (ST-8a); nil = the
 	// driver's default.
 	LockSkewMargin *time.Duration
+	// NoMigration refuses to write to a schema of an older release: migrating it would lock out
+	// the operator that uses it.
+	NoMigration bool
 
 	// Observe is told the kind of every request to a remote store. It may be nil and must not block.
 	Observe func(kind string)

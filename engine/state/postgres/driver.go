@@ -27,6 +27,7 @@ func openWith(ctx context.Context, s state.Settings) (*Store, error) {
 		margin = *s.LockSkewMargin
 	}
 	return Open(ctx, s.Address, Options{
-		Schema: s.Schema, Installation: s.Installation, LockSkewMargin: margin, Observe: s.Observe, Backup: s.Backup, Imported: s.Imported,
+		Schema: s.Schema, Installation: s.Installation, LockSkewMargin: margin, NoMigration: s.NoMigration,
+		Observe: s.Observe, Backup: s.Backup, Imported: s.Imported,
 	})
 }

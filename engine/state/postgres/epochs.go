@@ -45,7 +45,7 @@ func (s *Store) Claim(ctx context.Context, partition string, fence model.Fence, 
 	return s.do(ctx, what, func(ctx context.Context) error {
 		tag, err := s.pool.Exec(asWrite(ctx), `update partitions set epoch = $2, holder = $3, lease_uid = $4, lease_transitions = $5, lock_ends = null
 			where id = $1 and installation = $6 and deleted_at is null and epoch < $2 and $2 <= epoch_minted
-			  and not (lease_uid = $4 and lease_transitions >= $5)
+			  and not (lease_uid = $4 and lease_transitions >= $5) and (lock_ends is null or lock_ends < clock_timestamp())
 			  and not exists (select from schema_migrations where version > $7)`,
 			id, fence.Epoch, fence.Holder, leaseUID, transitions, s.options.Installation, supportedVersion)
 		if err != nil || tag.RowsAffected() == 1 {

@@ -89,3 +89,24 @@ func TestSessionLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestOperatorAndCommandLineExcludeEachOther(t *testing.T) {
+	g := NewWithT(t)
+	s := open(t, devenv.Database(t))
+	partition := statetest.NewPartition(t, s)
+	run := statetest.TakeEpoch(t, s, partition, "run")
+	_, err := s.TakeLock(t.Context(), partition, "import", time.Hour)
+	g.Expect(model.KindOf(err)).To(Equal(model.LockError))
+	g.Expect(s.ClearHolder(t.Context(), partition, run)).To(Succeed())
+
+	imports, err := s.TakeLock(t.Context(), partition, "import", time.Hour)
+	g.Expect(err).NotTo(HaveOccurred())
+	run.Epoch, err = s.Mint(t.Context(), partition)
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(model.KindOf(s.Claim(t.Context(), partition, run, "lease", 1))).To(Equal(model.LockError))
+	g.Expect(s.CheckFence(t.Context(), partition, imports)).To(Succeed())
+
+	exec(t, s, "update partitions set lock_ends = now() - interval '1 second'") // the command was killed
+	g.Expect(s.Claim(t.Context(), partition, run, "lease", 1)).To(Succeed())
+	g.Expect(model.KindOf(s.CheckFence(t.Context(), partition, imports))).To(Equal(model.FencedWriteError))
+}

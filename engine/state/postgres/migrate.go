@@ -68,6 +68,10 @@ func (s *Store) ensureSchema(ctx context.Context) error {
 			return err
 		}
 	}
+	if version < supportedVersion && s.options.NoMigration {
+		return stateError(model.ClassUser, nil, fmt.Sprintf(
+			"the operator's schema has version %d and this release writes %d: use the command line of the operator's release", version, supportedVersion))
+	}
 	if version < supportedVersion {
 		// Not bound to the operation that happened to come first.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), migrationTimeout)

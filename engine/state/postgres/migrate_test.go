@@ -275,6 +275,10 @@ func TestReadingMigratesNothing(t *testing.T) {
 	if _, err := s.Holds(t.Context(), id); err != nil {
 		t.Error(err)
 	}
+	s.options.NoMigration = true
+	if _, err := s.TakeLock(t.Context(), id, "import", time.Minute); model.ClassOf(err) != model.ClassUser {
+		t.Errorf("a lock in the schema of an older operator: %v", err)
+	}
 	if version, err := s.schemaVersion(t.Context()); err != nil || version != readableVersion {
 		t.Errorf("version %d, %v", version, err)
 	}

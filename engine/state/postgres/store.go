@@ -44,6 +44,8 @@ type Options struct {
 	// LockSkewMargin is how long a lock that TakeLock gave is kept from others after its
 	// end (ST-8a).
 	LockSkewMargin time.Duration
+	// NoMigration is that of state.Settings.
+	NoMigration bool
 
 	// Backup keeps what a schema of the older form holds, before the first locked write
 	// converts it; an error leaves the schema as it is. nil = such a schema is only read.
