@@ -151,6 +151,8 @@ type RefreshRequest struct {
 
 	Write bool
 	Prune bool // with Write: forget rows whose resource is gone
+	// SkipProviders names the providers whose rows are neither read nor reported.
+	SkipProviders []string
 }
 
 // ImportRequest takes resources that exist into the state (engine.md 5.2). Node is an id

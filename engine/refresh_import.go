@@ -18,7 +18,7 @@ func (e *Engine) Refresh(ctx context.Context, req RefreshRequest) (*apply.Drift,
 	r := &apply.Refresh{
 		Provider: e.provider, Schemas: e.Registry.Schemas(), Access: req.Access, Stacks: req.Stacks, Source: req.Source,
 		Parallelism: cmp.Or(req.Parallelism, e.parallelism()), NodeTimeout: e.nodeTimeout(), DrainGrace: e.drainGrace(),
-		Secrets: secretsForRun(req.Secrets), Prune: req.Prune,
+		Secrets: secretsForRun(req.Secrets), Prune: req.Prune, SkipProviders: req.SkipProviders,
 	}
 	if !req.Write {
 		r.Owner = recordedOwner(req.Owner, req.Snapshot)

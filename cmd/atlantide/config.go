@@ -25,6 +25,7 @@ type configFlags struct {
 	vars, varFiles, envs []string
 	strictInputs         bool
 	fuel                 string
+	defaultTags          tagsValue // import only
 }
 
 func (o *configFlags) register(cmd *cobra.Command) {
@@ -39,7 +40,7 @@ func (o *configFlags) register(cmd *cobra.Command) {
 
 // names are the flags.
 func (o *configFlags) names() []string {
-	return []string{"var", "var-file", "strict-inputs", "env", "fuel"}
+	return []string{"var", "var-file", "strict-inputs", "env", "fuel", "default-tag"}
 }
 
 // fuelLimit is the budget: the flag, the project file, or 0 for the default. What the file
@@ -81,7 +82,7 @@ func (w *workspace) evaluate(ctx context.Context, o *configFlags, flags *pflag.F
 	}
 	start := time.Now()
 	compilation, err := w.engine.Compile(ctx, engine.Source{Filename: config.Name, Text: config.Text}, engine.CompileOptions{
-		Inputs: inputs.Values, Envs: o.envs, Fuel: fuel, Source: w.tree,
+		Inputs: inputs.Values, DefaultTags: o.defaultTags, Envs: o.envs, Fuel: fuel, Source: w.tree,
 	})
 	if err != nil {
 		return nil, hintRepeatedEnv(w.Renamed(err, config.Name), o.envs)

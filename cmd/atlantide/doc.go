@@ -24,6 +24,7 @@
 //   - config.go: input flags; loading a config or an artifact
 //   - target.go: state flags; opening the state store and its lock
 //   - partition.go: --stack, which selects a Stack in an operator's database
+//   - operatorstack.go: the lock, key and providers for refresh and import with --stack
 //   - secretsession.go: secret providers and checks of the install key
 //   - planning.go: making, checking and printing a plan
 //   - monitor.go: configuring a run and following its events

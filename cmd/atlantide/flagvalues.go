@@ -59,3 +59,22 @@ func registerNegatable(cmd *cobra.Command, flag *bool, name, on, off string) {
 func notOneOf(option, value string, allowed []string) error {
 	return model.Errorf(model.AtlantideError, model.ClassUser, "%s '%s' is not one of: %s", option, sourcetree.Shown(value), strings.Join(allowed, ", "))
 }
+
+// tagsValue is a repeatable KEY=VALUE flag. Unlike pflag's own map it does not split at commas.
+type tagsValue map[string]string
+
+func (*tagsValue) Type() string { return "tag" }
+
+func (*tagsValue) String() string { return "" }
+
+func (v *tagsValue) Set(text string) error {
+	key, value, found := strings.Cut(text, "=")
+	if !found || key == "" {
+		return errors.New("write it as KEY=VALUE")
+	}
+	if *v == nil {
+		*v = tagsValue{}
+	}
+	(*v)[key] = value
+	return nil
+}

@@ -45,6 +45,8 @@ func newImport(a *app) *cobra.Command {
 	c.config.register(cmd)
 	flags.StringVarP(&c.file, "config", "c", "", "the `CONFIG` that declares it (default config of "+project.FileName+")")
 	c.state.registerLocking(cmd)
+	c.state.registerStack(cmd)
+	flags.Var(&c.config.defaultTags, "default-tag", "with --stack, one of its defaultTags as `KEY=VALUE`; repeatable")
 	flags.StringVar(&c.idField, "id-field", "", "the `FIELD` that EXTERNAL_ID is the value of, if not the type's own")
 	flags.BoolVar(&c.dryRun, "dry-run", false, "say what would be imported; takes no lock and writes nothing")
 	flags.BoolVar(&c.force, "force", false, "also what is recorded already; its row is written anew")
@@ -63,6 +65,9 @@ func (c *importCommand) parseArgs(args []string) error {
 		if *to = args[i]; *to == "" {
 			return model.Errorf(model.AtlantideError, model.ClassUser, "%s is empty; leave it out, or say which it is", []string{"NODE_ID", "EXTERNAL_ID"}[i])
 		}
+	}
+	if len(c.config.defaultTags) > 0 && c.state.stack == "" {
+		return model.Errorf(model.AtlantideError, model.ClassUser, "--default-tag repeats the defaultTags of a Stack; give --stack as well")
 	}
 	if c.idField != "" && c.external == "" {
 		return model.Errorf(model.AtlantideError, model.ClassUser, "--id-field says what EXTERNAL_ID is the value of; give EXTERNAL_ID as well")
@@ -98,12 +103,12 @@ func (c *importCommand) importInto(ctx context.Context, w *workspace, e *evaluat
 	}
 	at.printBanner(messages)
 	diagnostic.PrintWarnings(messages, e.Warnings...)
-	session, err := newSecretSession(w.Project, at.database)
+	session, err := at.secretSession(ctx, w.Project)
 	if err != nil {
 		return err
 	}
 	request := engine.ImportRequest{
-		Compilation: e.Compilation, Place: at.WithSecrets(session), Owner: at.owner(), Access: ambientAccess,
+		Compilation: e.Compilation, Place: at.WithSecrets(session), Owner: at.owner(), Access: at.restrict(ambientAccess),
 		Node: c.node, ExternalID: c.external, IDField: c.idField, DryRun: c.dryRun, Force: c.force, AllowDrift: c.allowDrift,
 	}
 	if c.node == "" {

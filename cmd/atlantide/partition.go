@@ -19,7 +19,7 @@ const maxListedStacks = 20
 // choosePartition points the target at the Stack that --stack names. Without that option it refuses
 // a database that only an operator uses, which would otherwise look like an empty state.
 //
-// A Stack's state is only ever read here: its lock is a Lease, which the command line cannot take.
+// A Stack gets no lock here; see joinOperator.
 func (t *target) choosePartition(ctx context.Context, stack string) error {
 	found, err := t.store.StackPartitions(ctx, stack, maxListedStacks+1)
 	switch {
@@ -34,7 +34,7 @@ func (t *target) choosePartition(ctx context.Context, stack string) error {
 		return t.refuseWithStacks("has several partitions of that name", found, "give --stack the id of one")
 	}
 	t.Partition, t.Label = found[0].ID, t.Label+", Stack "+stackText(&found[0])
-	t.Locker, t.Identities = nil, nil
+	t.stack, t.Locker, t.Identities = &found[0], nil, nil
 	return nil
 }
 
@@ -50,7 +50,7 @@ func (t *target) refuseOperatorState(ctx context.Context, stacks []state.Partiti
 		return err
 	}
 	return t.refuseWithStacks("is the database of an operator", stacks,
-		"`state list`, `show` and `backup` read one Stack with --stack NAMESPACE/NAME; only the operator changes its state. "+
+		"`refresh`, `import`, `state list`, `show` and `backup` take --stack NAMESPACE/NAME; only the operator applies a Stack. "+
 			"For a state of your own, set another schema under [state]")
 }
 
@@ -71,7 +71,7 @@ func stackText(p *state.Partition) string {
 	return safetext.Name(fmt.Sprintf("%.63s/%.253s (%d node(s), %s partition %s)", p.Namespace, p.Name, p.Resources, cmp.Or(p.Ended, "live"), p.ID))
 }
 
-// registerStack is for a command that can do without the lock.
+// registerStack is for a command that changes no resource.
 func (f *stateFlags) registerStack(cmd *cobra.Command) {
-	cmd.Flags().Var(nonEmptyValue{&f.stack}, "stack", "read the Stack `NAMESPACE/NAME` from an operator's database")
+	cmd.Flags().Var(nonEmptyValue{&f.stack}, "stack", "use the Stack `NAMESPACE/NAME` of an operator's database")
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -41,6 +43,7 @@ func newRefresh(a *app) *cobra.Command {
 	flags := cmd.Flags()
 	flags.SortFlags = false
 	c.state.registerLocking(cmd)
+	c.state.registerStack(cmd)
 	flags.BoolVar(&c.write, "write", false, "record what is found, under the lock: what differs is planned again")
 	flags.BoolVar(&c.prune, "prune", false, "with --write, forget resources that are gone, rather than keep their rows to be planned again")
 	c.run.registerParallelism(cmd)
@@ -89,6 +92,9 @@ func (c *refreshCommand) refreshIn(ctx context.Context, w *workspace) error {
 		_, err := fmt.Fprintln(c.Out, c.Out.Styled(terminal.Faint, "the state records no resource; there is nothing to refresh"))
 		return err
 	}
+	if skipped := at.operatorOnly(); slices.ContainsFunc(snapshot.Halves(), func(row *state.Row) bool { return slices.Contains(skipped, row.Provider) }) {
+		c.Messages(c.format.json).Note("resources of the providers " + strings.Join(skipped, " and ") + " are not checked; only the operator reaches them")
+	}
 	c.runs.writes = c.write
 	drift, failed := c.read(ctx, w, at, snapshot)
 	if drift == nil {
@@ -112,13 +118,13 @@ func (c *refreshCommand) read(ctx context.Context, w *workspace, at *target, sna
 	if len(snapshot.Rows) == 0 {
 		return &apply.Drift{Nodes: []apply.NodeDrift{}}, nil
 	}
-	session, err := newSecretSession(w.Project, at.database)
+	session, err := at.secretSession(ctx, w.Project)
 	if err != nil {
 		return nil, err
 	}
 	drift, err := w.engine.Refresh(ctx, engine.RefreshRequest{
 		Snapshot: snapshot, Source: w.tree, Place: at.WithSecrets(session), Owner: at.owner(), Access: ambientAccess,
-		Write: c.write, Prune: c.prune,
+		Write: c.write, Prune: c.prune, SkipProviders: at.operatorOnly(),
 	})
 	if drift == nil && c.write && ctx.Err() != nil && !model.IsKind(err, model.InterruptedRunError) {
 		return nil, &model.Error{

@@ -21,6 +21,10 @@ func newSecretSession(p *project.Project, database string) (*secrets.Session, er
 	if err != nil {
 		return nil, err
 	}
+	return secretSessionWith(settings, secrets.KeyFile{Path: settings.Key}, state.CommandLinePartition)
+}
+
+func secretSessionWith(settings project.Secrets, keys secrets.Keys, partition string) (*secrets.Session, error) {
 	providers, err := secretProviders(settings)
 	if err != nil {
 		return nil, err
@@ -29,7 +33,7 @@ func newSecretSession(p *project.Project, database string) (*secrets.Session, er
 	if err != nil {
 		return nil, err
 	}
-	return secrets.NewSession(secrets.Options{Registry: registry, Keys: secrets.KeyFile{Path: settings.Key}, Partition: state.CommandLinePartition}), nil
+	return secrets.NewSession(secrets.Options{Registry: registry, Keys: keys, Partition: partition}), nil
 }
 
 // secretProviders are those of this machine and, where it is chosen, the one of AWS, which

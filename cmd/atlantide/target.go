@@ -32,6 +32,7 @@ type target struct {
 	settings project.State
 	store    state.Backend
 	close    func()
+	stack    *state.Partition // the operator's partition that --stack names, or nil
 
 	preloaded func() (*state.Snapshot, error) // waits for preload; nil without one
 }
@@ -68,7 +69,11 @@ func (o *stateOpener) target(ctx context.Context, p *project.Project, flags *sta
 	if err != nil {
 		return nil, err
 	}
-	if err := t.choosePartition(ctx, ""); err != nil {
+	err = t.choosePartition(ctx, flags.stack)
+	if err == nil && t.stack != nil {
+		err = o.joinOperator(ctx, p, t, flags.wait, messages)
+	}
+	if err != nil {
 		t.printBanner(messages)
 		t.close()
 		return nil, err
@@ -87,12 +92,20 @@ func (o *stateOpener) uncheckedTarget(ctx context.Context, p *project.Project, f
 		messages.Warning(fmt.Sprintf("--state %s is used; the %s backend that %s configures is not", safetext.Name(flags.path), safetext.Name(settings.Overridden), project.FileName))
 	}
 	t, err := o.targetOf(ctx, p, flags.path, settings, messages)
-	if err == nil && flags.wait > 0 {
-		t.Locker = &lease.Patient{Locker: t.Locker, For: flags.wait, Waiting: func(refused error) {
-			o.Err.Note(fmt.Sprintf("waiting %s at most: %s", flags.wait, safetext.Name(refused.Error())))
-		}}
+	if err == nil {
+		t.Locker = o.waiting(t.Locker, flags.wait)
 	}
 	return t, err
+}
+
+// waiting makes a locker wait this long for a lock that is held.
+func (o *stateOpener) waiting(locker lease.Locker, wait time.Duration) lease.Locker {
+	if wait <= 0 {
+		return locker
+	}
+	return &lease.Patient{Locker: locker, For: wait, Waiting: func(refused error) {
+		o.Err.Note(fmt.Sprintf("waiting %s at most: %s", wait, safetext.Name(refused.Error())))
+	}}
 }
 
 // targetOf opens the state that lies where settings say; given is the local database that
@@ -106,10 +119,11 @@ func (o *stateOpener) targetOf(ctx context.Context, p *project.Project, database
 	if err := o.openStore(ctx, p, t, messages); err != nil {
 		return nil, err
 	}
+	t.Label = cmp.Or(settings.Shown, t.store.Label())
 	if p.Profile != "" {
 		t.Label += " (profile " + p.Profile + ")"
 	}
-	t.Store, t.Identities = t.store, t.store
+	t.Identities = t.store
 	t.Locker = &lease.Stored{Records: t.store, Partition: t.Partition, Times: times}
 	return t, nil
 }
@@ -138,6 +152,9 @@ func (t *target) loadForPlan(ctx context.Context) (*state.Snapshot, error) {
 // owner is who the resources of the state belong to. The engine fills in the state's installation
 // id; the nil UUID stands for it in reads before the first run, and no resource ever carries it.
 func (t *target) owner() model.Owner {
+	if t.stack != nil {
+		return t.stack.ResourceOwner()
+	}
 	return model.Owner{Installation: uuid.Nil.String(), Partition: t.Partition}
 }
 
@@ -154,17 +171,21 @@ func (t *target) holder(ctx context.Context) (string, error) {
 
 func (o *stateOpener) openStore(ctx context.Context, p *project.Project, t *target, messages terminal.Screen) error {
 	s, stores := t.settings, state.Registry{sqlite.Driver(), postgres.Driver()}
+	installation := state.CommandLineInstallation
+	if t.stack != nil {
+		installation = t.stack.Installation
+	}
 	// The backend is the scheme, whatever the DSN begins with: a project file must not reach a
 	// local database past the checks of its path.
 	store, err := stores.Open(ctx, s.Backend, state.Settings{
 		Address: cmp.Or(s.DSN, s.Path), AddressFile: s.DSNFile, AddressVariable: project.EnvDSN,
-		Schema: s.Schema, Installation: state.CommandLineInstallation, LockSkewMargin: s.LockSkewMargin,
+		Schema: s.Schema, Installation: installation, NoMigration: t.stack != nil, LockSkewMargin: s.LockSkewMargin,
 		Backup: legacyBackup(p, messages), Imported: legacySecretsConverter(p, t.database),
 	})
 	if err != nil {
 		return err
 	}
-	t.Label = cmp.Or(s.Shown, store.Label())
+	t.Store, t.Stacks = store, store
 	t.store, t.close = store, func() {
 		if err := store.Close(); err != nil {
 			o.log.Named("state").Warn("the state store could not be closed", zap.Error(err))

@@ -32,6 +32,8 @@ type Refresh struct {
 	Record      *Record // nil = what is found is only reported
 	// Prune forgets rows whose resource is gone; it does nothing without Record (RF-8).
 	Prune bool
+	// SkipProviders names the providers whose rows are neither read nor reported.
+	SkipProviders []string
 
 	owners   *ownership
 	sessions *sessions // while it runs
@@ -75,8 +77,10 @@ const hidden = "(sensitive)"
 // whole.
 func (r *Refresh) Run(ctx context.Context, s *state.Snapshot) (*Drift, error) {
 	edges := make(map[string][]string, len(s.Rows))
-	for id := range s.Rows {
-		edges[id] = nil
+	for id, row := range s.Rows {
+		if !slices.Contains(r.SkipProviders, row.Provider) {
+			edges[id] = nil
+		}
 	}
 	g, err := graph.Build(edges)
 	if err != nil {

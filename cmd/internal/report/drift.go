@@ -48,6 +48,7 @@ func (r *Refresh) Text(s terminal.Screen, failed error) string {
 		for _, field := range slices.Sorted(maps.Keys(n.Changed)) {
 			text.WriteString(differenceLine(field, n.Changed[field].State, n.Changed[field].Live))
 		}
+		text.WriteString(warningLine(n.Warning))
 		if r.Verbose {
 			text.WriteString(namesLine("not checked", n.Unobserved))
 		}
@@ -113,4 +114,12 @@ func (r *Refresh) PrintJSON(w io.Writer, failed error) error {
 		document.Error, document.Diagnostics = &body.Error, body.Diagnostics
 	}
 	return jsondoc.Print(w, document)
+}
+
+// warningLine is the line for a node's warning, or "" if it has none.
+func warningLine(warning string) string {
+	if warning == "" {
+		return ""
+	}
+	return "      warning: " + terminal.Multiline(warning) + "\n"
 }

@@ -66,6 +66,7 @@ func (i *Import) Text(s terminal.Screen) string {
 		if n.Detail != "" {
 			text.WriteString("      " + terminal.Multiline(n.Detail) + "\n")
 		}
+		text.WriteString(warningLine(n.Warning))
 		if i.Verbose {
 			text.WriteString(namesLine("recorded", n.Recorded) + namesLine("not checked", n.Unobserved))
 		}
