@@ -10,8 +10,8 @@ import (
 type Address struct {
 	Kind   AddressKind `json:"kind"`
 	Fields []string    `json:"fields"`
-	// Roots, of AddressPath, are the absolute names of the folder that relative paths start
-	// from. It has several if a link leads to it.
+	// Roots lists, for AddressPath, the absolute paths of the directory that relative paths are resolved against. There
+	// is more than one if a symlink leads to the directory.
 	Roots []string `json:"roots,omitzero"`
 	// IgnoreCase and OptionalSuffix, of AddressExact, say which spellings of a text name one object.
 	IgnoreCase     bool   `json:"ignore_case,omitzero"`
@@ -26,8 +26,8 @@ const (
 	AddressPath  AddressKind = "path"  // the one field is a path to the same file
 )
 
-// Of is the address of the object that inputs describe; false while one of its fields is
-// missing or holds a handle.
+// Of returns the address of the object that inputs describe. It returns false if an address field is missing or holds a
+// handle.
 func (a *Address) Of(inputs map[string]any) (string, bool) {
 	if a.Kind == AddressPath {
 		path, known := inputs[a.Fields[0]].(string)

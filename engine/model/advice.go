@@ -1,7 +1,7 @@
 package model
 
-// Parts of messages that only a user of the command line can act on. They have names so
-// that the operator can replace each with what the owner of a Stack can do.
+// Advice that only a command-line user can act on. The operator replaces each of these strings in a message with advice
+// for the owner of a Stack.
 const (
 	AdviceSetInput  = "pass it with --var, set it under [inputs]"
 	AdviceRaiseFuel = "raise the budget with --fuel or [lang] fuel"
@@ -9,7 +9,7 @@ const (
 	AdviceCheckKey  = "the secrets_key is probably not the one that wrote this state"
 )
 
-// UnsetInputError is in the chain of the error about an input with neither a value nor a default.
+// UnsetInputError is wrapped by the error for an input that has neither a value nor a default.
 type UnsetInputError struct{ Name string }
 
 func (e UnsetInputError) Error() string { return "input '" + e.Name + "' is not set" }

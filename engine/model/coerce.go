@@ -5,10 +5,9 @@ import (
 	"math"
 )
 
-// Coerce gives resolved inputs the types that their fields declare, as compilation does for
-// literals. It refuses nothing and adds no input, so that what was recorded under other rules
-// can still be read and deleted (providers.md D20). inputs is not changed, and is returned as
-// it is for a nil type.
+// Coerce converts resolved inputs to their declared types, as compilation does for literals. It never fails and adds no
+// input, so that rows recorded under other rules can still be read and deleted (providers.md D20). It does not modify
+// inputs, and returns them unchanged if t is nil.
 func (t *ResourceType) Coerce(inputs map[string]any) map[string]any {
 	if t == nil {
 		return inputs
@@ -72,7 +71,7 @@ func (t *FieldType) coerceMap(members map[string]any) map[string]any {
 	return out
 }
 
-// alternative is the member of a union that has the shape of v, list or not; nil without one.
+// alternative returns the member of a union that has the shape of v, list or not; nil without one.
 func (t *FieldType) alternative(v Value) *FieldType {
 	_, isList := v.([]any)
 	for i := range t.Alternatives {

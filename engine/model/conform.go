@@ -8,10 +8,9 @@ import (
 	"strings"
 )
 
-// CheckInputs validates resolved inputs, coerced, by the rules of compilation, which could
-// not look into handles (providers.md D15). The fields in exempt, and the rules that read
-// them, are passed over. The error is a ProviderError of the user; it names the field and
-// shows neither a value nor the key of a map, since either may be a secret.
+// CheckInputs coerces resolved inputs and validates them by the rules of compilation, which could not see the values of
+// handles (providers.md D15). It skips the fields in exempt and the rules that read them. The error is a ProviderError
+// of ClassUser. It names the field but shows no value or map key, since either may be a secret.
 func (t *ResourceType) CheckInputs(inputs map[string]any, exempt ...string) error {
 	c := conformance{resolved: true}
 	c.resource(t, t.Coerce(inputs), exempt)
@@ -29,8 +28,8 @@ func (t *ResourceType) CheckProperties(properties map[string]any) *Violation {
 	return c.first
 }
 
-// CheckShapes is CheckProperties that also refuses a list or a map with a handle in it where
-// another shape belongs: whatever the handle resolves to, CheckInputs will refuse it.
+// CheckShapes is like CheckProperties, but also rejects a list or map that contains a handle where another type is
+// declared. CheckInputs would reject it later, whatever the handle resolves to.
 func (t *ResourceType) CheckShapes(properties map[string]any) *Violation {
 	c := conformance{shapes: true}
 	c.resource(t, properties, nil)
@@ -45,13 +44,12 @@ type Violation struct {
 
 // conformance compares values with their declarations and keeps the first violation.
 type conformance struct {
-	// resolved: handles have been replaced by their values, secrets included.
+	// resolved is set if handles, including secrets, have been replaced by their values.
 	resolved bool
-	// loose: the field holds a handle somewhere. Compilation then leaves all of it as it
-	// was written, so that a scalar may still be the text of another, and forgives what
-	// is wrong with a part that holds a handle (providers.md 1.14).
+	// loose is set if the current field contains a handle. Compilation does not coerce such a field, so its scalars may
+	// still have another type, and it tolerates mismatches in the parts that contain a handle (providers.md 1.14).
 	loose bool
-	// shapes: a wrong shape is never forgiven.
+	// shapes makes a mismatch a violation even if the value contains a handle.
 	shapes bool
 	first  *Violation
 }
@@ -89,7 +87,7 @@ func (c *conformance) resource(t *ResourceType, values map[string]any, exempt []
 	}
 }
 
-// member is the path of an entry of a map; a resolved key is not shown.
+// member returns the path of an entry of a map; a resolved key is not shown.
 func (c *conformance) member(path, key string) string {
 	if c.resolved {
 		return path + ".*"
@@ -122,7 +120,7 @@ func (c *conformance) value(t *FieldType, v any, path string) {
 	}
 }
 
-// mismatch refuses a value of another shape than its type.
+// mismatch records that v does not have the declared shape, unless that is tolerated.
 func (c *conformance) mismatch(v any, path, shape string) {
 	if c.shapes || !c.loose || !HasHandle(v) {
 		c.fail(path, "must be %s", shape)
@@ -180,7 +178,7 @@ func (c *conformance) nested(t *FieldType, v any, path string) {
 		}
 	}
 	if c.loose && HasHandle(v) {
-		return // its rules wait for CheckInputs
+		return // CheckInputs evaluates the rules later
 	}
 	members = t.coerceMap(members)
 	for i := range t.Nested.Rules {

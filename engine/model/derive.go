@@ -12,7 +12,8 @@ type Derivation string
 // DeriveSHA256 is the hex SHA-256 of one text input.
 const DeriveSHA256 Derivation = "sha256"
 
-// Derived is the value of an output as inputs alone give it; false where they do not.
+// Derived computes an output from inputs alone. It returns false if the output has no Derivation or its input is not
+// known yet.
 func (t *ResourceType) Derived(output string, inputs map[string]any) (any, bool) {
 	f := t.Field(output)
 	if f == nil || f.Derive != DeriveSHA256 {
@@ -26,8 +27,8 @@ func (t *ResourceType) Derived(output string, inputs map[string]any) (any, bool)
 	return hex.EncodeToString(sum[:]), true
 }
 
-// Fill marks a field that evaluation works out when the config leaves it out and gives
-// From, the path of what is read.
+// Fill marks a field that evaluation computes from the source tree if the config omits it. From names the field that
+// holds the path to read.
 type Fill struct {
 	Kind FillKind `json:"kind"`
 	From string   `json:"from"`

@@ -13,8 +13,8 @@ const (
 	SeverityWarning Severity = "warning"
 )
 
-// Place is a range of a text file: 1-based, columns in code points, the end behind the
-// last character. Line 0 = the file as a whole; EndLine 0 = only the start is known.
+// Place is a range in a text file. Lines and columns start at 1, columns count code points, and the end is exclusive. A
+// Line of 0 means the whole file; an EndLine of 0 means that only the start is known.
 type Place struct {
 	File            string
 	Line, Col       int
@@ -22,15 +22,13 @@ type Place struct {
 	Source          string // the first line of the range, without its line end
 }
 
-// Related is a further place that a diagnostic concerns, as the call of the component
-// in which an error arose.
+// Related is a secondary location of a diagnostic, such as the call of the component in which an error occurred.
 type Related struct {
 	Place
 	Message string
 }
 
-// Diagnostic is one finding about a config in the form that editors and CI services
-// show: what, where, how bad, what to do (cli.md 22).
+// Diagnostic is an error or warning about a config, in the form that editors and CI services display (cli.md 22).
 type Diagnostic struct {
 	Place
 	Code     Kind
@@ -40,32 +38,31 @@ type Diagnostic struct {
 	Related  []Related
 }
 
-// MaxRelated bounds the further places of one error.
+// MaxRelated is the maximum number of related locations of one error.
 const MaxRelated = 8
 
 // HandleInText is the code of the warning that a handle was written into a text, which
 // then holds the handle's name and not its value (LX-14).
 const HandleInText Kind = "HandleInText"
 
-// HandleDecides is the code of the warning that a handle was asked whether it is true, or
-// compared with something known: the answer says nothing about its value.
+// HandleDecides is the code of the warning that a handle was used as a condition or compared with a known value. The
+// result does not depend on what the handle resolves to.
 const HandleDecides Kind = "HandleDecides"
 
-// AssignmentIsLocal is the code of the warning that a compound assignment in a function
-// leaves what its parameter or an outer name holds as it is.
+// AssignmentIsLocal is the code of the warning that a compound assignment in a function does not modify the object that
+// a parameter or outer variable refers to.
 const AssignmentIsLocal Kind = "AssignmentIsLocal"
 
-// IgnoredFieldUnknown is the code of the warning that ignore_changes names what is no
-// field of the resource's type, so that nothing is ignored.
+// IgnoredFieldUnknown is the code of the warning that ignore_changes names a field that the resource type does not
+// have.
 const IgnoredFieldUnknown Kind = "IgnoredFieldUnknown"
 
-// PolicyWithoutEffect is the code of the warning that an enforce() judges nothing, or not
-// by the parameters that were meant.
+// PolicyWithoutEffect is the code of the warning that an enforce() call checks nothing, or does not use the intended
+// parameters.
 const PolicyWithoutEffect Kind = "PolicyWithoutEffect"
 
-// Diagnostics lists what err says: the error itself, then what failed beside it, each
-// with its place, hint and further places. An error that is not of the engine is one
-// without a place; joined errors are listed in their order.
+// Diagnostics converts err to diagnostics: the error itself, followed by those in AlsoFailed. Joined errors are listed
+// in order. An error that is not an *Error yields a diagnostic without a position.
 func Diagnostics(err error) []Diagnostic {
 	switch e := err.(type) { //nolint:errorlint // each layer is looked at in turn
 	case nil:
@@ -106,8 +103,8 @@ func (e *Error) diagnostic() Diagnostic {
 	}
 }
 
-// Extended is a place whose end is known where its line tells it: a dotted name, a
-// keyword or a number that stands there is marked whole.
+// Extended returns p with a missing end inferred from the source line, so that the range covers the whole dotted name,
+// keyword or number at its start.
 func (p Place) Extended() Place {
 	if p.EndLine > 0 || p.Line <= 0 || p.Col <= 0 {
 		return p

@@ -1,8 +1,7 @@
 package model
 
-// Equality says when the value that a provider reads is the one that was sent, so that
-// another spelling of it is not drift (providers.md 1.4). Package equality implements it.
-// Hashes and plans always compare exactly.
+// Equality defines when a value read from a provider equals the value that was sent, so that an equivalent spelling is
+// not reported as drift (providers.md 1.4). Package equality implements it. Hashes and plans always compare exactly.
 type Equality string
 
 const (

@@ -36,7 +36,7 @@ const (
 // parents holds the documented subclass relation.
 var parents = map[Kind]Kind{FencedWriteError: StateError, LeaseLostError: LockError}
 
-// Class says who can mend an error, and so whether a retry makes sense.
+// Class says who can fix an error, and therefore whether a retry makes sense.
 type Class int
 
 const (
@@ -63,25 +63,23 @@ type Error struct {
 	Class   Class
 	Message string
 
-	// Position in a config: 1-based, columns in code points; 0 = none. The end is behind
-	// the last character; EndLine 0 = Diagnostics works it out from Source.
+	// The position in a config, as in Place; 0 means none. If EndLine is 0, Diagnostics infers the end from Source.
 	File            string
 	Line, Col       int
 	EndLine, EndCol int
 	Source          string // the offending line, without its line end
 	Hint            string // what to write instead; never part of Message
-	// Note names a further place in the text of the error: where in a component, when
-	// the position is the component's call. Related has it, and others, with their lines.
+	// Note adds a second location to the error text: the position inside a component when the main position is the
+	// component's call. Related holds that location and others, with their source lines.
 	Note    string
 	Related []Related // at most MaxRelated
 
 	// The node, operation (create, read, update, delete, rollback) and type of a
 	// failed provider call.
 	NodeID, Op, ResourceType string
-	Fault                    *Fault // what its API answered, if it has one
+	Fault                    *Fault // the remote API's answer, if any
 
-	// Nodes are those whose declarations an error found after evaluation concerns, the
-	// one to be mended first.
+	// Nodes lists the nodes whose declarations caused an error found after evaluation. The node to fix comes first.
 	Nodes []string
 
 	Cycles [][]string // CycleError: members of each cycle
@@ -97,11 +95,11 @@ func Errorf(kind Kind, class Class, format string, args ...any) *Error {
 	return &Error{Kind: kind, Class: class, Message: wrapped.Error(), Cause: errors.Unwrap(wrapped), Fault: FaultOf(wrapped)}
 }
 
-// ErrEvaluationMemory is in the chain of the error of an evaluation that would have gone on
-// with more memory: whoever has more may repeat it.
+// ErrEvaluationMemory is wrapped by the error of an evaluation that ran out of memory. The caller may retry with a
+// larger budget.
 var ErrEvaluationMemory = errors.New("the evaluation has no memory left")
 
-// Error is the message, its hint, its note, and the position suffix " (line L, col C)".
+// Error returns the message, its hint, its note, and the position suffix " (line L, col C)".
 func (e *Error) Error() string {
 	text := e.Message
 	if e.Hint != "" {
@@ -118,7 +116,7 @@ func (e *Error) Error() string {
 
 func (e *Error) Unwrap() error { return e.Cause }
 
-// KindOf is the kind of the first Error in err's chain, AtlantideError without one.
+// KindOf returns the kind of the first Error in err's chain, AtlantideError without one.
 func KindOf(err error) Kind {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Kind
@@ -141,8 +139,7 @@ func IsKind(err error, kind Kind) bool {
 	return false
 }
 
-// ClassOf is the class of the first Error in err's chain, else that of its Fault, else
-// ClassUnknown.
+// ClassOf returns the class of the first Error in err's chain, else that of its Fault, else ClassUnknown.
 func ClassOf(err error) Class {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Class

@@ -7,13 +7,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// Excerpt is the offending line as far as it fits into width characters, cut around the
-// column, and how many characters stand before that column. A character that would not
-// be seen, or that a terminal would act on, is shown as an escape, and a tab as one space,
-// so that a caret stays below its character.
+// Excerpt returns the offending line, cut to width characters around the error's column, and the number of characters
+// before that column. Invisible and control characters are escaped and a tab becomes one space, so that a caret printed
+// below lines up.
 func (e *Error) Excerpt(width int) (line string, before int) {
 	source := strings.ReplaceAll(e.Source, "\t", " ")
-	at := 0 // of the column, in source
+	at := 0 // byte offset of the column in source
 	for n := 1; n < e.Col && at < len(source); n++ {
 		_, size := utf8.DecodeRuneInString(source[at:])
 		at += size
@@ -28,7 +27,7 @@ func (e *Error) Excerpt(width int) (line string, before int) {
 	from := min(max(before-width/2, 0), length-width)
 	start, end := offset(whole, from), safetext.Boundary(whole, offset(whole, from+width))
 	for safetext.Boundary(whole, start) != start {
-		start++ // behind the escape that it stands in
+		start++ // skip the rest of the escape
 	}
 	line = whole[start:max(start, end)]
 	before = max(before-utf8.RuneCountInString(whole[:start]), 0)
@@ -41,7 +40,7 @@ func (e *Error) Excerpt(width int) (line string, before int) {
 	return line, before
 }
 
-// offset is where so many characters of a text end.
+// offset returns the byte offset after the given number of characters.
 func offset(text string, characters int) int {
 	for i := range text {
 		if characters == 0 {

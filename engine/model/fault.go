@@ -8,18 +8,17 @@ import (
 	"time"
 )
 
-// Fault is how a remote API refused or failed a request (providers.md 1.8). A provider returns
-// it as its error, or wraps it. What is not known stays zero; the engine fills in the region
-// and the account of the request.
+// Fault describes how a remote API rejected or failed a request (providers.md 1.8). A provider returns or wraps it.
+// Unknown fields stay zero; the engine fills in the region and account of the request.
 type Fault struct { //nolint:errname // "fault" is what remote APIs call their errors
 	Kind       FaultKind
 	Message    string
-	Code       string // the API's own, as "ThrottlingException"
-	Status     int    // of HTTP
+	Code       string // the API's error code, such as "ThrottlingException"
+	Status     int    // HTTP status code
 	RequestID  string
 	Region     string
 	Account    string
-	RetryAfter time.Duration // the least time that the API asked to be left alone
+	RetryAfter time.Duration // minimum delay that the API requested before a retry
 }
 
 // FaultKind is what a Fault means, whichever API it came from; "" = not known.
@@ -27,13 +26,13 @@ type FaultKind string
 
 const (
 	FaultNotFound FaultKind = "NotFound"
-	// FaultAlreadyExists, from a create that returns no outputs, promises that nothing was made
-	// and that the object in the way is not the owner's. The engine forgets the row, so that
-	// neither a rollback nor a destroy touches that object.
+	// FaultAlreadyExists, when a create returns it without outputs, guarantees that nothing was created and that the
+	// existing object belongs to another owner. The engine deletes the row, so that neither a rollback nor a destroy
+	// touches that object.
 	FaultAlreadyExists FaultKind = "AlreadyExists"
 	FaultThrottled     FaultKind = "Throttled"
 	FaultTransient     FaultKind = "Transient"
-	FaultPropagation   FaultKind = "Propagation" // what was just made is not visible yet
+	FaultPropagation   FaultKind = "Propagation" // a newly created object is not visible yet
 	FaultBusy          FaultKind = "Busy"
 	FaultAccessDenied  FaultKind = "AccessDenied"
 	FaultValidation    FaultKind = "Validation"
@@ -48,8 +47,8 @@ const (
 	FaultWrongAccount FaultKind = "WrongAccount"
 )
 
-// Class says whether a retry can help. Only an invalid request and a wrong account need a
-// change by the user; a right, a quota or an object in the way can change at any time.
+// Class returns the error class of the fault. Only an invalid request or a wrong account requires a change by the user;
+// permissions, quotas and conflicting objects can change at any time.
 func (k FaultKind) Class() Class {
 	switch k {
 	case FaultThrottled, FaultTransient, FaultPropagation, FaultBusy:
@@ -61,7 +60,7 @@ func (k FaultKind) Class() Class {
 	}
 }
 
-// Error is the message, and what the API's support would ask for.
+// Error returns the message with the error code, HTTP status and request id, if known.
 func (f *Fault) Error() string {
 	var facts []string
 	if f.Code != "" {
@@ -80,7 +79,7 @@ func (f *Fault) Error() string {
 	return text + " (" + strings.Join(facts, ", ") + ")"
 }
 
-// Details are the known facts of the fault as JSON values, for events and reports; nil of nil.
+// Details returns the known fields of the fault as JSON values, for events and reports. It returns nil if f is nil.
 func (f *Fault) Details() map[string]any {
 	if f == nil {
 		return nil
@@ -100,7 +99,7 @@ func (f *Fault) Details() map[string]any {
 	return details
 }
 
-// FaultOf is the fault behind err; nil without one.
+// FaultOf returns the fault behind err; nil without one.
 func FaultOf(err error) *Fault {
 	if e, ok := errors.AsType[*Error](err); ok && e.Fault != nil {
 		return e.Fault

@@ -2,31 +2,30 @@ package model
 
 import "sync"
 
-// Guard is the lock of a run as one provider call sees it: whether the call may still change
-// the world. A call may wait, for another call, for a quota, for the scheduler of a machine
-// that was stopped, and the lock may be somebody else's by the time that it goes on. So the
-// lock is asked right before each effect, by whoever has the effect.
+// Guard tells one provider call whether its run still holds the lock. A call can be delayed by another call, a quota or
+// a paused process, and another run may take the lock meanwhile. The provider must therefore consult the guard
+// immediately before each side effect.
 //
-// The answer comes from the monotonic clock, which goes on while a process is stopped: one
-// that is resumed finds its time over before it does anything. It costs no I/O.
+// The check does no I/O. It uses the monotonic clock, which keeps running while a process is stopped, so a resumed
+// process sees that its lease has expired before it acts.
 //
-// A nil Guard lets everything through. The engine hands one to every create, update and
-// delete; a read and Validate change nothing and have none.
+// A nil Guard allows everything. The engine passes a Guard to every create, update and delete. Read and Validate change
+// nothing and get none.
 type Guard struct {
 	allowed func() error
 
 	mu    sync.Mutex
-	asked bool // by the provider
+	asked bool // the provider has consulted the guard
 	open  int  // effects under way
 	late  bool // an effect ended without the lock
 }
 
-// NewGuard is the guard of one call; allowed is nil while the call may act. Once it is not,
-// it must stay so.
+// NewGuard returns the guard for one call. allowed returns nil while the call may act; once it has returned an error,
+// it must keep doing so.
 func NewGuard(allowed func() error) *Guard { return &Guard{allowed: allowed} }
 
-// Check is nil while the call may change the world. A provider asks after every wait, and
-// returns the error as it is.
+// Check returns nil if the call may still cause side effects. A provider calls it after every wait and returns its
+// error unchanged.
 func (g *Guard) Check() error {
 	if g == nil {
 		return nil
@@ -35,10 +34,9 @@ func (g *Guard) Check() error {
 	return g.allowed()
 }
 
-// Do lets one effect happen, unless the call may not act any more: then it is the error of
-// Check and effect was not called. What is one effect is one system call or one request: a
-// request that is tried again is another one, with a Do of its own. Do returns the error of
-// effect as it is, and remembers an effect at whose end the lock was lost.
+// Do calls effect and returns its error. If the call may no longer act, Do returns the error of Check instead, without
+// calling effect. An effect is one system call or one request; each retry needs its own Do. If the lock was lost by the
+// time effect returns, Do records that for MayBeLate.
 func (g *Guard) Do(effect func() error) error {
 	if g == nil {
 		return effect()
@@ -55,8 +53,8 @@ func (g *Guard) Do(effect func() error) error {
 	return err
 }
 
-// MayBeLate reports, once the lock is lost, whether an effect of the call may have come after
-// that. Of a provider that never asked nobody knows, so it may.
+// MayBeLate reports whether a side effect of the call may have happened after the lock was lost. It is only meaningful
+// after the loss, and is true if the provider never consulted the guard.
 func (g *Guard) MayBeLate() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -2,21 +2,21 @@ package model
 
 import "math/bits"
 
-// HeapSize is about how many bytes of memory a value takes, at most: texts that are shared
-// count where they stand. It is for deciding what there is room for.
+// HeapSize estimates an upper bound of the memory that v occupies, in bytes, for memory budgets. A shared string is
+// counted at every occurrence.
 func HeapSize(v Value) int64 {
 	switch v := v.(type) {
 	case string:
 		return boxBytes + TextSize(v)
 	case int64:
 		if uint64(v) < 256 {
-			return 0 // the runtime has these
+			return 0 // the runtime boxes small integers without allocating
 		}
 		return 8
 	case float64:
 		return 8
 	case []any:
-		n := sliceBytes + slotBytes*int64(cap(v)) // a list that grew has room to spare
+		n := sliceBytes + slotBytes*int64(cap(v)) // spare capacity counts too
 		for _, item := range v {
 			n += HeapSize(item)
 		}
@@ -27,7 +27,7 @@ func HeapSize(v Value) int64 {
 	return 0
 }
 
-// HeapSizeOfFields is HeapSize of a map that is no value by itself.
+// HeapSizeOfFields is like HeapSize for a map of fields.
 func HeapSizeOfFields(m map[string]any) int64 {
 	n := TableSize(len(m), 2*slotBytes)
 	for key, item := range m {
@@ -36,7 +36,7 @@ func HeapSizeOfFields(m map[string]any) int64 {
 	return n
 }
 
-// TextSize is about how many bytes of memory the content of a text takes.
+// TextSize estimates the bytes allocated for the contents of s.
 func TextSize(s string) int64 {
 	if s == "" {
 		return 0
@@ -44,7 +44,7 @@ func TextSize(s string) int64 {
 	return int64(len(s)+15) &^ 15
 }
 
-// TextsSize is TextSize of several, with their list.
+// TextsSize estimates the bytes allocated for a slice of strings and their contents.
 func TextsSize(list []string) int64 {
 	n := slotBytes * int64(len(list))
 	for _, s := range list {
@@ -53,22 +53,22 @@ func TextsSize(list []string) int64 {
 	return n
 }
 
-// What values take on a 64-bit machine, in bytes.
+// Sizes on a 64-bit machine, in bytes.
 const (
-	slotBytes  = 16 // of a text or a value in a list or a map
-	boxBytes   = 16 // of a text that is a value
-	sliceBytes = 24 // of a list that is a value
-	tableBytes = 48 // of a map without its entries
+	slotBytes  = 16 // a string or interface in a slice or map
+	boxBytes   = 16 // a string header boxed in an interface
+	sliceBytes = 24 // a slice header boxed in an interface
+	tableBytes = 48 // a map without its entries
 )
 
-// TableSize is what a map of so many entries takes, without what they refer to: the tables
-// are powers of two, at most seven eighths full.
+// TableSize estimates the bytes of a map with the given number and size of entries, excluding what they point to. Go's
+// tables have a power-of-two size and are at most 7/8 full.
 func TableSize(entries int, entry int64) int64 {
 	switch {
 	case entries == 0:
 		return tableBytes
 	case entries <= 8:
-		return tableBytes + 8 + 8*entry + 24 // of its size class
+		return tableBytes + 8 + 8*entry + 24 // rounded up to the size class
 	}
 	slots := int64(1) << bits.Len(uint(entries*8/7))
 	return 2*tableBytes + slots*(entry+1)*9/8

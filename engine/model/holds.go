@@ -1,7 +1,7 @@
 package model
 
-// What decides what is hidden and what needs a key stands here once: a reader of markers that
-// knew of fewer than another would show what the other hides.
+// These predicates decide which values are redacted and which need a key. They are defined once so that no caller
+// reveals a value that another would hide.
 
 // HoldsSecret reports whether there is a secret handle in v, at any depth.
 func HoldsSecret(v Value) bool {
@@ -26,7 +26,7 @@ func HoldsSealed(v Value) bool { return holds(v, IsSealed) }
 
 func holds(v Value, marker func(Value) bool) bool {
 	if _, text := v.(string); text {
-		return false // as most values are
+		return false // fast path for the most common type
 	}
 	found := false
 	Walk(v, func(v Value) bool {

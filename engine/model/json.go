@@ -17,7 +17,7 @@ import (
 // config's author wrote it; use it to store, never to hash.
 func EncodeJSON(v Value) ([]byte, error) { return AppendJSON(nil, v) }
 
-// AppendJSON is EncodeJSON behind what dst holds already.
+// AppendJSON is like EncodeJSON but appends to dst.
 func AppendJSON(dst []byte, v Value) ([]byte, error) { return appendValue(dst, v, 0) }
 
 // maxDepth bounds recursion over values; evaluation refuses deeper ones long before.
@@ -90,7 +90,7 @@ func appendObject(dst []byte, object map[string]any, depth int) (_ []byte, err e
 	return append(dst, '}'), nil
 }
 
-// AppendText is AppendJSON of a text, which always has a form.
+// AppendText appends s to dst as a JSON string.
 func AppendText(dst []byte, s string) []byte {
 	if plain(s) {
 		dst = append(dst, '"')
@@ -104,8 +104,8 @@ func AppendText(dst []byte, s string) []byte {
 	return append(dst, bytes.TrimSuffix(b.Bytes(), []byte("\n"))...)
 }
 
-// plain reports whether a text stands in JSON as it is: printable ASCII without quotes and
-// backslashes, as nearly all texts of a config are.
+// plain reports whether s is printable ASCII without quotes or backslashes, and so needs no JSON escaping. Nearly all
+// strings in a config are.
 func plain(s string) bool {
 	for i := range len(s) {
 		if c := s[i]; c < ' ' || c >= utf8.RuneSelf || c == '"' || c == '\\' {
@@ -124,7 +124,7 @@ func DecodeJSON(data []byte) (Value, error) {
 	return decodeAny(data)
 }
 
-// decodeAny reads whatever there is, and says what is wrong with it.
+// decodeAny is the slow path of DecodeJSON. It uses encoding/json, which handles every document and reports errors.
 func decodeAny(data []byte) (Value, error) {
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.UseNumber()

@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// maxListed bounds how many things of a kind one text names.
+// maxListed is the maximum number of items that Listed includes.
 const maxListed = 20
 
-// Listed joins texts for an error: the first of them in their order, and how many there
-// are beyond those. An error with thousands of ids helps nobody and fills logs.
+// Listed joins the first maxListed texts and appends a count of the rest, so that an error about thousands of ids stays
+// readable.
 func Listed(texts []string, separator string) string {
 	if more := len(texts) - maxListed; more > 0 {
 		texts = append(slices.Clone(texts[:maxListed]), fmt.Sprintf("and %d more", more))

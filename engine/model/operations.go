@@ -5,7 +5,7 @@ import (
 	"io/fs"
 )
 
-// Node is what a provider is told of the node it works for.
+// Node identifies the node that a provider call is for.
 type Node struct {
 	ID    string // "{stack}:{type}:{name}"
 	Stack string
@@ -13,7 +13,7 @@ type Node struct {
 	Name  string // local name, component prefixes included
 }
 
-// NodeOf takes a node id apart.
+// NodeOf parses a node id.
 func NodeOf(id string) Node {
 	return Node{ID: id, Stack: StackOf(id), Type: TypeOf(id), Name: LocalName(id)}
 }
@@ -21,18 +21,16 @@ func NodeOf(id string) Node {
 // Request is the argument of every provider operation (providers.md 1.16).
 type Request struct {
 	Node Node
-	// Owner is who the resource belongs to: the one that the session was opened for. Only in
-	// Validate may it be empty.
+	// Owner is the owner that the session was opened for. It may be empty only in Validate.
 	Owner Owner
 	// Alias, Account and Region say where the resource lives: the alias that it names ("" for
 	// the default account), the id of that account, and its own region or else the account's.
 	// All are "" for a session without accounts.
 	Alias, Account, Region string
-	// Attempt identifies one try to create. It is stored on the write-ahead row
-	// before the call and repeated when that row is created again, so that a
-	// provider can find what an interrupted try left behind. The row keeps it, and
-	// every later call carries it: where Prior.Outputs name something that is gone,
-	// a try that died may have made it anew under the same attempt.
+	// Attempt is the idempotency token of a create. It is stored on the write-ahead row before the call and reused if
+	// that row is created again, so that a provider can find what an interrupted call left behind. Every later call
+	// carries it too: if the object in Prior.Outputs is gone, a crashed call may have recreated it under the same
+	// attempt.
 	Attempt string
 	// Inputs are the fields of the type, defaults and nulls present. In a provider
 	// call every handle is resolved; in Validate markers may be left.
@@ -44,51 +42,54 @@ type Request struct {
 	// Source is the tree of files that came with the config; nil when there is none, as
 	// in a destroy, which works from state alone.
 	Source fs.FS
-	// Guard is asked right before whatever changes the world; see Operations. Every create,
-	// update and delete of a run has one, a read and Validate have none.
+	// Guard must be consulted immediately before each side effect; see Operations. It is set for every create, update
+	// and delete of a run, and nil for Read and Validate.
 	Guard *Guard
-	// Progress receives what Report is told; nil = nobody listens.
+	// Progress receives the messages passed to Report. It may be nil.
 	Progress func(message string)
 }
 
-// Report tells whoever watches the run what a long call is waiting for, as in "waiting for the
-// table to become active". It may be called from any goroutine until the call returns.
+// Report publishes a progress message for a long call, such as "waiting for the table to become active". It may be
+// called from any goroutine until the call returns.
 func (r *Request) Report(message string) {
 	if r.Progress != nil {
 		r.Progress(message)
 	}
 }
 
-// Operations are what a provider does for the nodes of one resource type. One instance serves
-// concurrent calls for independent nodes. The engine adds node, operation and type to an error;
-// its class comes from the *Error or the *Fault in its chain, and is unknown without either.
+// Operations implements one resource type. One instance serves concurrent calls for independent nodes. The engine adds
+// the node, operation and type to a returned error, and takes its class from the *Error or *Fault in its chain; without
+// either, the class is unknown.
 //
-// Create, Update and Delete change the world through r.Guard.Do alone, one effect at a time:
-// a rename, a removal, a folder, each HTTP request and each try of it. Between the guard and
-// the effect nothing waits. A wait, for a lock, a quota or another call, ends with ctx, and
-// r.Guard.Check comes after it. The error of the guard is returned as it is, and nothing is
-// tidied up after it: what lies there may be somebody else's by then. An operation that has
-// no effect calls Check once, which says so. What a stop between the guard and the effect
-// lets through all the same is named in the run's report.
+// Create, Update and Delete must follow these rules:
+//   - Each side effect runs in its own r.Guard.Do: a rename, a removal, a mkdir, each HTTP request and each retry.
+//     Nothing may block between the guard and the effect.
+//   - A wait for a lock, a quota or another call ends when ctx is done, and is followed by r.Guard.Check.
+//   - An error from the guard is returned unchanged and without cleanup, because the resource may already belong to
+//     another run.
+//   - An operation without side effects calls Check once, so that the engine knows it had none.
+//
+// If the process is paused between the guard and the effect, the effect can still happen late. The run's report names
+// such calls.
 type Operations interface {
-	// Create makes the resource. Outputs beside an error are partial and are kept. It
-	// is called again for whatever is not confirmed: with r.Prior set, an earlier try
-	// or an interrupted delete recorded it, and the resource may be there already.
-	// An object that is there and is not r.Owner's is left alone: a Fault of kind AlreadyExists.
+	// Create creates the resource. Outputs returned with an error are partial and are recorded. Create is called again
+	// for any unconfirmed row: if r.Prior is set, an earlier attempt or an interrupted delete recorded it, and the
+	// resource may already exist. If the object exists and does not belong to r.Owner, Create leaves it alone and
+	// returns a Fault of kind FaultAlreadyExists.
 	Create(ctx context.Context, r *Request) (Outputs, error)
-	// Read looks the resource up; false = it does not exist. What cannot exist does not: an id
-	// or a name that the other side refuses as impossible is no error, neither here nor in
-	// Delete, or a create that failed for it could never be cleaned up.
+	// Read looks up the resource and reports whether it exists. Both Read and Delete must treat an id or name that the
+	// API rejects as invalid as "does not exist". Otherwise a create that failed for that reason could never be cleaned
+	// up.
 	Read(ctx context.Context, r *Request) (Observed, bool, error)
-	// Update changes the resource in place; the outputs are laid over the recorded ones,
-	// also those beside an error.
+	// Update changes the resource in place. The outputs are merged over the recorded ones, even if they are returned
+	// with an error.
 	Update(ctx context.Context, r *Request) (Outputs, error)
-	// Delete removes the resource; nil when it is already gone. With r.Prior.Unconfirmed the
-	// create may have failed or never been called: only what r.Attempt made may go then.
+	// Delete removes the resource, and returns nil if it is already gone. If r.Prior.Unconfirmed is set, the create may
+	// have failed or never run, and Delete may remove only what r.Attempt created.
 	Delete(ctx context.Context, r *Request) error
 }
 
-// Prior is the recorded side of a node.
+// Prior is the recorded state of a node.
 type Prior struct {
 	Outputs map[string]any // plaintext
 	Inputs  map[string]any // resolved as far as they can be
@@ -98,8 +99,7 @@ type Prior struct {
 	Unconfirmed bool
 }
 
-// Outputs is what a create or update made, as far as it is JSON; unknown keys are
-// stored too (providers.md 1.3).
+// Outputs holds the JSON results of a create or update. Undeclared keys are stored too (providers.md 1.3).
 type Outputs map[string]any
 
 // Observed is what a read found: inputs and outputs in one flat map. A key that is

@@ -2,8 +2,8 @@ package model
 
 import "context"
 
-// Provider is all that the engine asks of a provider beside its schema. One instance serves
-// every run of a process, so it holds no tenant's settings or credentials: a Session does.
+// Provider is the engine's interface to a provider, apart from its schema. One instance serves every run of a process,
+// so a tenant's settings and credentials belong in a Session, never in the Provider.
 type Provider interface {
 	// Validate looks at all desired nodes of this provider at once, before anything
 	// is locked or called; values may still hold markers. Pure. An error refuses the
@@ -27,20 +27,19 @@ type Session struct {
 	// of them before its first call, so nothing is destroyed for a replacement that cannot be made.
 	// Pure; values may still hold markers. May be nil.
 	Check func(r *Request) error
-	// Occupied is for a provider whose Delete cannot tell what an attempt made. It reports,
-	// cheaply, whether something may lie where a create would write. The row of such a node is not
-	// written long before its call: after a crash it would claim what was never touched. May be nil.
+	// Occupied reports, cheaply, whether an object may already exist where a create would write. It is for providers
+	// whose Delete cannot tell what an attempt created. The engine delays the write-ahead row of such a node until just
+	// before its call; otherwise a crash would leave a row that claims an object it never touched. It may be nil.
 	Occupied func(r *Request) bool
-	// Flush makes durable what creates and updates have done that succeeded so far; nil = it is
-	// durable when they return, as a delete always is. It is called, concurrently, before their
-	// rows are confirmed.
+	// Flush makes all successful creates and updates so far durable. The engine calls it, possibly concurrently, before
+	// it confirms their rows. It is nil if they are durable when they return, as a delete must always be.
 	Flush func(ctx context.Context) error
-	// Close is called once, when the run ends; may be nil. It must not wait for calls: one that
-	// the run gave up on may still be there (EX-33).
+	// Close is called once when the run ends, and may be nil. It must not wait for calls, because an abandoned call may
+	// still be running (EX-33).
 	Close func()
 }
 
-// Account is an account of a cloud, and the region of resources that name none.
+// Account is a cloud account and its default region.
 type Account struct{ ID, Region string }
 
 // The inputs by which a resource says where it lives (providers.md 1.10).
@@ -53,22 +52,22 @@ const (
 // hold no secret. nil = the provider's defaults.
 type Settings map[string]any
 
-// Credentials are how a run proves who it is. The zero value grants nothing.
+// Credentials authenticate a run to a provider. The zero value grants nothing.
 type Credentials struct {
 	// Ambient allows the identity of the process: its environment, files and metadata service.
 	Ambient bool
-	// Retrieve gives the secret values for an alias, under names that the provider defines; nil =
-	// there are none. It may be called again when they expire. The engine takes every value
-	// that it gave out of the run's errors and events.
+	// Retrieve returns the secret values for an alias, under names that the provider defines. It is nil if there are
+	// none, and may be called again when they expire. The engine scrubs every returned value from the run's errors and
+	// events.
 	Retrieve func(ctx context.Context, alias string) (map[string]string, error)
 }
 
-// Owner is who resources belong to (providers.md 1.7).
+// Owner identifies the owner of resources (providers.md 1.7).
 type Owner struct {
 	Installation string // the id of an operator, or of a state of the command line
 	Namespace    string // the tenant; "" on the command line
 	Partition    string
 }
 
-// String is "{installation}/{namespace}/{partition}", the value of an ownership tag.
+// String returns "{installation}/{namespace}/{partition}", the value of an ownership tag.
 func (o Owner) String() string { return o.Installation + "/" + o.Namespace + "/" + o.Partition }

@@ -7,10 +7,9 @@ import (
 	"unicode/utf8"
 )
 
-// readJSON reads a document straight into a Value, several times as fast as by way of
-// encoding/json, which decides in all that is not plain: where readJSON says no, nothing
-// is known of the document, and where it says yes, the value is the one that encoding/json
-// would have given. State is read with it, ten thousand rows at a time.
+// readJSON is the fast path of DecodeJSON, several times faster than encoding/json, which matters when loading
+// thousands of state rows. If ok is true, v is the value that the slow path would return. If ok is false, the document
+// may still be valid and the caller must fall back.
 func readJSON(data []byte) (v Value, ok bool) {
 	r := reader{data: data}
 	if v, ok = r.value(0); !ok {
@@ -20,7 +19,7 @@ func readJSON(data []byte) (v Value, ok bool) {
 	return v, r.at == len(data)
 }
 
-// maxRead is how deep lists and objects lie in each other before encoding/json looks.
+// maxRead is the nesting depth beyond which readJSON defers to encoding/json.
 const maxRead = 100
 
 type reader struct {
@@ -39,7 +38,7 @@ func (r *reader) space() {
 	}
 }
 
-// next is the first byte after space, which stays unread; 0 = there is none.
+// next skips white space and returns the next byte without consuming it, or 0 at the end.
 func (r *reader) next() byte {
 	r.space()
 	if r.at == len(r.data) {
@@ -78,7 +77,7 @@ func (r *reader) word(w string) bool {
 	return true
 }
 
-// object reads an object; of a key that is there twice the last counts.
+// object reads an object. The last of duplicate keys wins.
 func (r *reader) object(depth int) (Value, bool) {
 	out := map[string]any{}
 	r.at++
@@ -135,10 +134,10 @@ func (r *reader) list(depth int) (Value, bool) {
 	}
 }
 
-// text reads a text, the quote before it included.
+// text reads a string, starting at its opening quote.
 func (r *reader) text() (string, bool) {
 	begin := r.at + 1
-	literal := true // it stands in the document as it is
+	literal := true // only ASCII without escapes so far
 	for i := begin; i < len(r.data); i++ {
 		switch c := r.data[i]; {
 		case c == '"':
@@ -154,7 +153,7 @@ func (r *reader) text() (string, bool) {
 			return "", false
 		case c == '\\':
 			literal = false
-			i++ // what it escapes ends no text
+			i++ // an escaped quote does not end the string
 		case c >= utf8.RuneSelf:
 			literal = false
 		}
@@ -162,7 +161,7 @@ func (r *reader) text() (string, bool) {
 	return "", false
 }
 
-// number reads what RFC 8259 calls one.
+// number reads a number as defined by RFC 8259.
 func (r *reader) number() (Value, bool) {
 	begin := r.at
 	r.skip('-', '-')

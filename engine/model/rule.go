@@ -3,7 +3,7 @@ package model
 // Rule is a constraint over several fields of a resource type or a structured value. It is
 // evaluated once every field is valid by itself.
 type Rule struct {
-	Fields  []string  `json:"fields"` // that Require may read, in the order that a refusal shows
+	Fields  []string  `json:"fields"` // the fields that Require may read, in the order shown in errors
 	Must    string    `json:"must"`   // completes "must …"
 	Require Condition `json:"require"`
 }
@@ -32,7 +32,7 @@ const (
 	CondKnown   ConditionKind = "known" // not a handle
 )
 
-// Conditions on the scalar in Field. They are unknown of a handle, the last two of null as well.
+// Conditions on the scalar in Field. All are unknown for a handle; the last two are also unknown for null.
 const (
 	CondEquals ConditionKind = "equals"  // it is Value: a text, an integer or a boolean
 	CondPasses ConditionKind = "passes"  // it passes Check

@@ -53,7 +53,7 @@ func coerceInt(v any) any {
 	return nil
 }
 
-// narrow is an integer as an int64 where it fits.
+// narrow returns an integer as an int64 where it fits.
 func narrow(i *big.Int) any {
 	if i.IsInt64() {
 		return i.Int64()

@@ -22,7 +22,7 @@ const (
 	KindMap    // text keys to Elem
 	KindNested // a structured value, Nested
 	KindSecret // a secret handle; a literal is refused
-	KindUnion  // what one of Alternatives takes
+	KindUnion  // one of Alternatives
 )
 
 // FieldType is the declared type of a field.
@@ -44,18 +44,18 @@ type Field struct {
 	Type         FieldType  `json:"type"`
 	Mutability   Mutability `json:"mutability"`
 	Required     bool       `json:"required,omitzero"`
-	Default      Value      `json:"default,omitzero"` // used when not Required; deep-copied by whoever takes it
+	Default      Value      `json:"default,omitzero"` // used when not Required; callers must deep-copy it
 	Sensitive    bool       `json:"sensitive,omitzero"`
-	FromSource   bool       `json:"from_source,omitzero"`   // copied from the config's own files: as open as the config, whose literals are recorded too
+	FromSource   bool       `json:"from_source,omitzero"`   // copied from the config's own files, so no more secret than its literals, which are recorded too
 	Opaque       bool       `json:"opaque,omitzero"`        // free text or a document: published plans show its digest (operator.md 1.16)
 	PhysicalName bool       `json:"physical_name,omitzero"` // holds the name the object has in the cloud
 	Literal      bool       `json:"literal,omitzero"`       // a handle is refused
-	// DerivedFrom, of a computed field, are the inputs that its value tells something of: where
-	// one of them is a secret, the value is. nil is any input, empty is none, as of what a
-	// provider makes up. The IdentityField of a type that says nothing is made up.
+	// DerivedFrom lists the inputs that a computed field reveals information about. If one of them is secret, so is the
+	// field. Nil means all inputs, except for the type's IdentityField, where it means none. Empty means none, as for a
+	// value that the provider generates.
 	DerivedFrom []string `json:"derived_from,omitzero"`
-	// Derive, of a computed field, gives its value from the inputs in DerivedFrom; "" where
-	// only the provider knows it.
+	// Derive computes the value of a computed field from the inputs in DerivedFrom. It is empty if only the provider
+	// knows the value.
 	Derive   Derivation `json:"derive,omitzero"`
 	Equality Equality   `json:"equality,omitzero"`
 	Fill     *Fill      `json:"fill,omitzero"`
@@ -86,19 +86,17 @@ type ResourceType struct {
 	Doc      string  `json:"doc,omitzero"`
 	Fields   []Field `json:"fields,omitzero"` // in declaration order
 	Rules    []Rule  `json:"rules,omitzero"`
-	// Address is nil where the provider hands out an identity.
+	// Address is nil if the provider assigns the object's identity.
 	Address *Address `json:"address,omitzero"`
 	// IdentityField is the computed field whose value an import must be given to find an
 	// existing object; "" where the inputs alone name it (RF-12).
 	IdentityField string `json:"identity_field,omitzero"`
-	// Identity are the inputs that together name the object in the world, where no field
-	// holds its physical name: two objects that are alike in all of them cannot exist at
-	// once. A type without either may have any number of objects that look the same (PL-11).
+	// Identity lists the inputs that together identify the object, for a type without a PhysicalName field. Two objects
+	// that agree in all of them cannot coexist. A type with neither can have any number of identical objects (PL-11).
 	Identity []string `json:"identity,omitzero"`
-	// Untraceable: what a create made whose answer was lost cannot be found again, neither
-	// by its address nor by its attempt; repeated, the create makes another object. It is
-	// for plugins whose API knows neither names, tags nor tokens: every type that comes with
-	// the engine is found by one of the three, or stands for nothing outside the state.
+	// Untraceable means that if the response to a create is lost, the object cannot be found by address or attempt, and
+	// a retry creates a second one. It is for plugins whose API has no names, tags or idempotency tokens. Every
+	// built-in type has one of the three, or exists only in state.
 	Untraceable bool `json:"untraceable,omitzero"`
 	// Policies judge every change of the type, after those that the config binds (PL-12).
 	Policies []PolicyBinding `json:"policies,omitzero"`
@@ -133,8 +131,8 @@ func fieldNamed(fields []Field, name string) *Field {
 	return nil
 }
 
-// IdentityFields are the inputs that together name an object of the type; none where two of
-// them may be alike in every input.
+// IdentityFields returns the inputs that together identify an object of the type, or nil if objects with identical
+// inputs can coexist.
 func (t *ResourceType) IdentityFields() []string {
 	if len(t.Identity) > 0 {
 		return t.Identity
@@ -147,8 +145,8 @@ func (t *ResourceType) IdentityFields() []string {
 	return nil
 }
 
-// Sources are the inputs among properties that an output tells something of: one that comes
-// back as it is, those that the field declares, or, where nothing is declared, all.
+// Sources returns the inputs that an output may reveal information about: the input of the same name, else the field's
+// DerivedFrom, else all properties. By default the IdentityField and FromSource fields have none.
 func (t *ResourceType) Sources(output string, properties map[string]any) []string {
 	f := t.Field(output)
 	switch {
@@ -166,8 +164,8 @@ func (t *ResourceType) Sources(output string, properties map[string]any) []strin
 	return inputs
 }
 
-// ObjectAddress is type and address of the object that inputs describe; false where the
-// type has no addresses or this one is not known.
+// ObjectAddress returns the type and address of the object that inputs describe. It returns false if the type has no
+// Address or the address is not known yet.
 func (t *ResourceType) ObjectAddress(inputs map[string]any) (string, bool) {
 	if t.Address == nil {
 		return "", false

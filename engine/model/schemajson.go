@@ -14,9 +14,8 @@ const (
 	maxSchemaDepth = 128 // of JSON arrays and objects
 )
 
-// DecodeSchema reads what encoding/json wrote of a ProviderSchema; NewSchemas validates the
-// result. The error is a RegistryError. An unknown key is refused, since it may be a
-// constraint of a later release.
+// DecodeSchema decodes a ProviderSchema written by encoding/json; NewSchemas validates the result. The error is a
+// RegistryError. Unknown keys are rejected, since they may be constraints from a later release.
 func DecodeSchema(data []byte) (*ProviderSchema, error) {
 	p := &ProviderSchema{}
 	err := checkSchemaText(data)

@@ -36,8 +36,8 @@ func NewSchemas(providers ...*ProviderSchema) (*Schemas, error) {
 	return s, nil
 }
 
-// moduleTaken reports whether a module is, contains or lies below one of the language or of
-// another provider.
+// moduleTaken reports whether module equals, contains or is contained in a module of the language or of another
+// provider.
 func (s *Schemas) moduleTaken(module string) bool {
 	taken := []string{"atlantide.core", "atlantide.policy", "atlantide.components"}
 	for _, p := range s.order {
@@ -51,8 +51,8 @@ func (s *Schemas) moduleTaken(module string) bool {
 	return false
 }
 
-// addSources notes a provider's sources by file name, which is what lang compiles them once
-// by. It returns a name that stands for two texts, if there is one.
+// addSources records a provider's sources by file name, the key under which lang caches compiled code. It returns a
+// file name that is used for two different sources, or "".
 func addSources(sources map[string]string, p *ProviderSchema) (clash string) {
 	add := func(file, source string) {
 		if known, ok := sources[file]; ok && known != source {

@@ -5,8 +5,7 @@ import (
 	"unicode/utf8"
 )
 
-// DidYouMean is the hint for a name that none of candidates is: "did you mean 'x'?", or
-// "" when none is near.
+// DidYouMean returns the hint "did you mean 'x'?" for an unknown name, or "" if no candidate is close.
 func DidYouMean(name string, candidates []string) string {
 	if near := Nearest(name, candidates); near != "" {
 		return "did you mean '" + near + "'?"
@@ -17,18 +16,16 @@ func DidYouMean(name string, candidates []string) string {
 const (
 	// maxSuggested bounds the length of names that are compared, in code points.
 	maxSuggested = 256
-	// maxCompared bounds the names of about the right length, in bytes together; with
-	// more there is no suggestion.
+	// maxCompared limits the total bytes of candidates of similar length. Above it, nothing is suggested.
 	maxCompared = 2 << 20
 	// maxEdits is the most that a suggestion may differ by.
 	maxEdits = 3
 )
 
-// Nearest is the candidate that takes the fewest edits to become name, "" when none is
-// near or name is one of them: one edit for every three characters of name, three at most. An edit is a
-// character inserted, left out, replaced, or swapped with its neighbour; upper and lower
-// case count as equal. Of equally near ones it is the one with fewer characters of
-// another spelling, then the first in order of code points, wherever it stands in the list.
+// Nearest returns the candidate with the smallest case-insensitive edit distance to name, or "" if name is a candidate
+// or none is close. Close means at most one edit per three characters of name, and three in all. An edit inserts,
+// deletes or replaces a character, or swaps two neighbours. Ties go to the candidate that differs at fewer positions,
+// then to the one that sorts first, so the order of candidates does not matter.
 func Nearest(name string, candidates []string) string {
 	if utf8.RuneCountInString(name) > maxSuggested {
 		return ""
@@ -77,7 +74,7 @@ func folded(runes []rune) []rune {
 	return out
 }
 
-// differing counts the places at which two texts have other characters.
+// differing counts the positions at which a and b differ.
 func differing(a, b []rune) int {
 	n := 0
 	for i := range min(len(a), len(b)) {
@@ -113,7 +110,7 @@ func distance(a, b []rune, limit int) int {
 			if a[i-1] != b[j-1] {
 				edits++
 			}
-			if j < i+limit { // above it is outside of the band
+			if j < i+limit { // otherwise the cell above is outside the band
 				edits = min(edits, last[j]+1)
 			}
 			edits = min(edits, row[j-1]+1)

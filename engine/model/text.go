@@ -10,20 +10,18 @@ import (
 	"unicode/utf8"
 )
 
-// Repr is the text of a value as Python's repr gives it, the keys of a map sorted. What
-// is shown passes through safetext.Line besides: Python takes some letters and marks that
-// nobody sees for printable.
+// Repr returns Python's repr of v, with map keys sorted. Pass the result through safetext.Line before displaying it,
+// because Python considers some invisible characters printable.
 func Repr(v Value) string { return ReprWith(v, nil) }
 
-// ReprWith is Repr, save for the values that special has a text of its own for; nil has
-// none.
+// ReprWith is like Repr, but lets special, if not nil, override the text of any value.
 func ReprWith(v Value, special func(Value) (string, bool)) string {
 	r := repr{special: special}
 	r.value(v)
 	return r.String()
 }
 
-// Text is Python's str of a value: a text as it is, anything else its repr.
+// Text returns Python's str of a value: a text as it is, anything else its repr.
 func Text(v Value) string {
 	if s, ok := v.(string); ok {
 		return s
@@ -31,8 +29,8 @@ func Text(v Value) string {
 	return Repr(v)
 }
 
-// FloatText is the shortest text that reads back as f, in Python's layout: an exponent
-// from 1e16 upwards and below 1e-4, else at least one digit after the point.
+// FloatText returns the shortest text that reads back as f, in Python's layout: an exponent from 1e16 upwards and below
+// 1e-4, else at least one digit after the point.
 func FloatText(f float64) string {
 	switch {
 	case math.IsNaN(f):
@@ -152,7 +150,7 @@ func (r *repr) printable(rest string, c rune) {
 	}
 }
 
-// EscapeRune is Python's escape of a character that is not printed.
+// EscapeRune returns Python's escape of a character that is not printed.
 func EscapeRune(c rune) string {
 	switch {
 	case c < 0x100:

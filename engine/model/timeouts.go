@@ -2,8 +2,8 @@ package model
 
 import "time"
 
-// Timeouts bound one provider call for a resource type, by operation. Zero leaves a call to
-// the node timeout alone (EX-3), which also holds where it is the shorter one.
+// Timeouts limits the duration of one provider call, by operation. Zero means no limit. The node timeout (EX-3) always
+// applies as well.
 type Timeouts struct {
 	Create time.Duration `json:"create_ns,omitempty"`
 	Read   time.Duration `json:"read_ns,omitempty"`
@@ -11,7 +11,7 @@ type Timeouts struct {
 	Delete time.Duration `json:"delete_ns,omitempty"`
 }
 
-// Of is the timeout of "create", "read", "update" or "delete".
+// Of returns the timeout of "create", "read", "update" or "delete".
 func (t Timeouts) Of(op string) time.Duration {
 	switch op {
 	case "create":

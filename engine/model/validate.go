@@ -49,7 +49,7 @@ func (v *schemaValidator) require(ok bool, at, format string, args ...any) bool 
 	return v.problem == ""
 }
 
-// export takes a name in the provider's module.
+// export reserves a name in the provider's module.
 func (v *schemaValidator) export(name string) {
 	v.require(isIdentifier(name) && !v.exports[name], name, "the name is taken or no identifier")
 	v.exports[name] = true
@@ -93,7 +93,7 @@ func (v *schemaValidator) address(t *ResourceType) {
 	}
 }
 
-// inputs requires that the names, which what refers to, are inputs among fields.
+// inputs requires each name to be an input among fields. what describes the referring declaration in the error.
 func (v *schemaValidator) inputs(at, what string, fields []Field, names ...string) bool {
 	for _, name := range names {
 		if f := fieldNamed(fields, name); f == nil || f.Mutability == Computed {

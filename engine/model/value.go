@@ -24,7 +24,7 @@ const (
 // Reference names one output of one node.
 type Reference struct{ NodeID, Output string }
 
-// Marker is the symbolic form of the reference.
+// Marker returns the symbolic form of the reference.
 func (r Reference) Marker() map[string]any {
 	return map[string]any{KeyRef: r.NodeID + "#" + r.Output}
 }
@@ -51,7 +51,7 @@ type Transform struct {
 	Args []any
 }
 
-// Marker is the symbolic form of the combinator.
+// Marker returns the symbolic form of the combinator.
 func (t Transform) Marker() map[string]any {
 	args := t.Args
 	if args == nil {
@@ -77,7 +77,7 @@ type SecretRef struct {
 	Provider string // "" = the default secret provider (null in the marker)
 }
 
-// Marker is the symbolic form of the secret handle.
+// Marker returns the symbolic form of the secret handle.
 func (s SecretRef) Marker() map[string]any {
 	var provider any
 	if s.Provider != "" {
@@ -104,7 +104,7 @@ func AsStackOutput(v Value) (key string, ok bool) {
 	return key, ok
 }
 
-// StackOutputMarker is the symbolic form of a handle on a committed output.
+// StackOutputMarker returns the symbolic form of a handle on a committed output.
 func StackOutputMarker(key string) map[string]any { return map[string]any{KeyStackOutput: key} }
 
 func single(v Value, key string) any {
@@ -134,9 +134,8 @@ func IsHandle(v Value) bool {
 	return ok
 }
 
-// Walk visits v and everything in it, parents first, map values in key order,
-// combinator operands included; it goes no deeper below a value for which visit
-// returns false.
+// Walk visits v and its contents in pre-order, including combinator operands, with map values in key order. It skips
+// the contents of a value for which visit returns false.
 func Walk(v Value, visit func(Value) bool) {
 	if !visit(v) {
 		return

@@ -12,8 +12,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Normalize is the normal form of a resolved value of a field; v itself if f is nil. It is
-// for comparing only, and v is not changed.
+// Normalize returns the normal form of a resolved value of a field; v itself if f is nil. It is for comparing only, and
+// v is not changed.
 func Normalize(f *model.Field, v model.Value) model.Value {
 	if f == nil {
 		return v
@@ -69,7 +69,7 @@ func elements(v any) []any {
 	return []any{v}
 }
 
-// set is the distinct items in the order of their JSON.
+// set returns the distinct items in the order of their JSON.
 func set(items []any) []any {
 	distinct := make(map[string]any, len(items))
 	for _, item := range items {

@@ -53,7 +53,7 @@ func statement(v any) any {
 	return out
 }
 
-// principal is the account id for "arn:PARTITION:iam::ID:root", which AWS makes of an id.
+// principal reduces "arn:PARTITION:iam::ID:root" to ID, because AWS expands an account id to that form.
 func principal(name string) string {
 	if p := strings.Split(name, ":"); len(p) == 6 && p[0] == "arn" && p[2] == "iam" && p[5] == "root" {
 		return p[4]
@@ -61,7 +61,7 @@ func principal(name string) string {
 	return name
 }
 
-// conditionValues are a set of texts: AWS gives numbers and booleans back in quotes.
+// conditionValues returns the values as a set of strings, because AWS returns numbers and booleans quoted.
 func conditionValues(values any) any {
 	return setOf(values, func(v any) any {
 		switch v.(type) {

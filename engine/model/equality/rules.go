@@ -20,7 +20,7 @@ func rules(v any) any {
 	return set(all)
 }
 
-// units of a rule are [rest of the rule, kind of peer, peer]; one without a peer is one unit.
+// units returns one [rest of the rule, kind of peer, peer] triple per peer. A rule without peers is a single unit.
 func units(rule map[string]any) []any {
 	rest := maps.Clone(rule)
 	rest["protocol"] = onText(protocol)(rule["protocol"])
@@ -51,7 +51,7 @@ func protocol(given string) string {
 	return strings.ToLower(given)
 }
 
-// network is a CIDR block in its shortest spelling, without host bits.
+// network returns a CIDR block in its shortest spelling, without host bits.
 func network(peer string) string {
 	if p, err := netip.ParsePrefix(peer); err == nil {
 		return p.Masked().String()

@@ -1,10 +1,9 @@
-// Package pytext owns Python's text of numbers and texts over Go values: the format
-// mini-language, the decimal text of integers, the code points of a str. The language
-// formats with it while it evaluates a config, and resolve while it fills a template
-// with outputs, so that one specification gives one text wherever it is applied.
+// Package pytext implements Python's formatting of numbers and strings for Go values: the format mini-language, decimal
+// conversion of integers, and the code points of a str. Package lang uses it during evaluation and package resolve when
+// it fills templates, so a format specification gives the same text in both.
 //
-// It must never know an interpreter's values, nor charge for what it makes: a caller
-// bounds the width and precision of a Spec before it formats.
+// It must never know the interpreter's values or meter its own output. Callers limit the width and precision of a Spec
+// before formatting.
 package pytext
 
 import "fmt"

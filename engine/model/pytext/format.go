@@ -29,7 +29,7 @@ func (f Spec) Text(s string) (string, error) {
 	return f.Cut(s), nil
 }
 
-// Cut is s cut to the precision, then filled to the width.
+// Cut returns s cut to the precision, then filled to the width.
 func (f Spec) Cut(s string) string {
 	if f.Precision >= 0 && f.Precision < int64(len(s)) {
 		s, _ = Prefix(s, f.Precision)
@@ -57,7 +57,7 @@ func (f Spec) Pad(prefix, body string, n int64) string {
 	}
 }
 
-// Int formats an int or, as typeName then says, a bool.
+// Int formats an int, or a bool if typeName says so.
 func (f Spec) Int(i *big.Int, typeName string) (string, error) {
 	switch f.Kind {
 	case 'e', 'E', 'f', 'F', 'g', 'G', '%':
@@ -90,8 +90,8 @@ func (f Spec) Int(i *big.Int, typeName string) (string, error) {
 	return f.Number(f.SignOf(i.Sign() < 0)+prefix, digits, "", group), nil
 }
 
-// Digits are the digits of an int without its sign, in the base of the kind, and the
-// prefix of the base in the alternate form.
+// Digits returns the digits of an int without its sign, in the base of the kind, and the prefix of the base in the
+// alternate form.
 func (f Spec) Digits(i *big.Int) (prefix, digits string, err error) {
 	switch f.Kind {
 	case 'b', 'o', 'x', 'X':
@@ -124,7 +124,7 @@ func (f Spec) character(i *big.Int) (string, error) {
 	return f.Pad("", text, 1), nil
 }
 
-// Character is the text of one code point by its number.
+// Character returns the text of one code point by its number.
 func Character(i *big.Int) (string, error) {
 	if !i.IsInt64() || i.Int64() < 0 || i.Int64() > 0x10FFFF {
 		return "", overflowErrorf("%%c arg not in range(0x110000)")
@@ -132,7 +132,7 @@ func Character(i *big.Int) (string, error) {
 	return string(AppendRune(nil, rune(i.Int64()))), nil
 }
 
-// SignOf is the sign that is written for a number.
+// SignOf returns the sign that is written for a number.
 func (f Spec) SignOf(negative bool) string {
 	switch {
 	case negative:
@@ -161,7 +161,7 @@ func (f Spec) Number(prefix, digits, rest string, group int) string {
 	return f.Pad(prefix, body, int64(len(body)))
 }
 
-// groupDigits separates digits and puts zeros before them up to the least length.
+// groupDigits inserts sep between groups of digits and pads with leading zeros to a length of at least least.
 func groupDigits(digits string, sep byte, group int, least int64) string {
 	var reversed []byte
 	for i := 0; i < len(digits) || int64(len(reversed)) < least; i++ {

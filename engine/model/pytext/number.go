@@ -14,7 +14,7 @@ import (
 // MaxIntDigits bounds the conversion between an int and decimal text (lang.md §5.4).
 const MaxIntDigits = 4300
 
-// IntText is the decimal text of an int.
+// IntText returns the decimal text of an int.
 func IntText(i *big.Int) (string, error) {
 	if i.IsInt64() {
 		return strconv.FormatInt(i.Int64(), 10), nil
@@ -29,7 +29,7 @@ func IntText(i *big.Int) (string, error) {
 	return text, nil
 }
 
-// TooManyDigits is the error of an int that is too large for decimal text.
+// TooManyDigits returns the error of an int that is too large for decimal text.
 func TooManyDigits() error {
 	return valueErrorf("exceeds the limit (%d digits) for integer string conversion", MaxIntDigits)
 }
@@ -52,7 +52,7 @@ func DecimalDigit(r rune) (int, bool) {
 	return 0, false
 }
 
-// IntFloat is the float that is nearest to an int.
+// IntFloat returns the float that is nearest to an int.
 func IntFloat(i *big.Int) (float64, error) {
 	f, _ := new(big.Float).SetInt(i).Float64()
 	if math.IsInf(f, 0) {
@@ -90,7 +90,7 @@ func (f Spec) Float(v float64, typeName string) (string, error) {
 	return f.Number(f.SignOf(negative), whole, rest, 3), nil
 }
 
-// floatDigits is the text of a float without its sign.
+// floatDigits returns the text of a float without its sign.
 func (f Spec) floatDigits(v float64) string {
 	if math.IsInf(v, 0) || math.IsNaN(v) {
 		text := model.FloatText(v)
@@ -135,9 +135,8 @@ func (f Spec) floatDigits(v float64) string {
 	}
 }
 
-// generalDigits is the g form: so many significant digits, with an exponent when the
-// number is too small or too large. alternate keeps trailing zeros; dotted is the form
-// without a type, which reads as a float.
+// generalDigits formats v in the g form: precision significant digits, with an exponent if v is very small or large.
+// alternate keeps trailing zeros. dotted selects the form without a type code, which always looks like a float.
 func generalDigits(v float64, precision int, exponent byte, alternate, dotted bool) string {
 	scientific := strconv.FormatFloat(v, 'e', precision-1, 64)
 	at := strings.IndexByte(scientific, 'e')

@@ -5,8 +5,8 @@ import (
 	"unicode/utf8"
 )
 
-// DecodeRune is the first code point of s, which is not empty, and its length in bytes.
-// A lone surrogate is one code point of three bytes.
+// DecodeRune returns the first code point of s, which is not empty, and its length in bytes. A lone surrogate is one
+// code point of three bytes.
 func DecodeRune(s string) (rune, int) {
 	if s[0] < utf8.RuneSelf {
 		return rune(s[0]), 1
@@ -31,7 +31,7 @@ func AppendRune(b []byte, r rune) []byte {
 	return utf8.AppendRune(b, r)
 }
 
-// Len is the number of code points of s.
+// Len returns the number of code points of s.
 func Len(s string) int64 {
 	if strings.IndexByte(s, 0xED) < 0 || utf8.ValidString(s) {
 		return int64(utf8.RuneCountInString(s))
@@ -45,7 +45,7 @@ func Len(s string) int64 {
 	return n
 }
 
-// Prefix is the first n code points of s, and how many there are.
+// Prefix returns the first n code points of s, and how many there are.
 func Prefix(s string, n int64) (string, int64) {
 	at, count := 0, int64(0)
 	for ; at < len(s) && count < n; count++ {

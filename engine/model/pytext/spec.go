@@ -85,8 +85,7 @@ func (f *Spec) parseAlign(spec string) (rest string, filled bool) {
 
 func isAlign(c byte) bool { return c == '<' || c == '>' || c == '=' || c == '^' }
 
-// specNumber is ParseNumber for the digits of every script, as a width and a precision
-// may be written.
+// specNumber is like ParseNumber but accepts any Unicode decimal digits, as Python does in a width or precision.
 func specNumber(s string, absent int64) (n int64, rest string, err error) {
 	n, rest, err = ParseNumber(s, absent)
 	if err != nil || rest == "" || rest[0] < utf8.RuneSelf {
@@ -106,7 +105,7 @@ func specNumber(s string, absent int64) (n int64, rest string, err error) {
 	return n, rest, err
 }
 
-// ParseNumber reads leading digits; absent without any.
+// ParseNumber parses the leading digits of s. It returns absent if there are none.
 func ParseNumber(s string, absent int64) (n int64, rest string, err error) {
 	end := 0
 	for end < len(s) && '0' <= s[end] && s[end] <= '9' {

@@ -1,17 +1,15 @@
-// Package safetext owns how a text that somebody else wrote is shown: to a person on a
-// terminal, in a condition, an event, a log or a picture, and to a program as JSON. What
-// would act on a terminal, split a line, turn the order of a text around or not be seen
-// at all comes out as an escape that is seen (hidden lists it). Letters that look alike
-// are not its business.
+// Package safetext escapes untrusted text for display in a terminal, condition, event, log, image or JSON document.
+// Characters that would control a terminal, break a line, reorder text or be invisible become visible escapes; see
+// hidden for the list. Homoglyphs are out of scope.
 //
-// It must never touch what is compared, hashed, recorded or handed to a provider: it is
-// for what leaves, once, where it leaves.
+// Escape once, at the point of output. The package must never be applied to a value that is compared, hashed, recorded
+// or passed to a provider.
 //
-// There are two forms of a text. A name, and any other value that stands for itself, takes
-// Name, by which two different names never look the same. A message, which was put
-// together from names and prose, takes Line, or Lines where its own line ends are wanted:
-// what Name or Line has made passes through them unchanged, so that a message may pass
-// any number of surfaces. JSON takes JSON, and says the same as before.
+// Choose the function by the kind of text:
+//   - Name is for names and other standalone values. Different names never look the same.
+//   - Line is for messages composed of names and prose; Lines also keeps newlines. Both leave the output of Name and
+//     Line unchanged, so a message can safely pass through several layers.
+//   - JSON is for JSON documents, and preserves their meaning.
 package safetext
 
 import (
@@ -22,24 +20,21 @@ import (
 	"unicode/utf8"
 )
 
-// Name is a text on one line in which every character is seen. A hidden character
-// becomes an escape: \x1b for one of ASCII and for a byte that is not UTF-8, else \u202e
-// or \U000e0001. Backslashes stay as they are, save in front of an escape or of what
-// reads like one, where they are doubled: no two texts have the same Name.
+// Name returns s as one line of visible characters. A hidden character becomes an escape: \x1b for ASCII and for
+// invalid UTF-8 bytes, otherwise \u202e or \U000e0001. Backslashes are doubled only before an escape or text that looks
+// like one, so that different strings have different results.
 func Name(s string) string { return escaped(s, true, false) }
 
-// Line is a message on one line: as Name, with all backslashes as they are. Line of a
-// Name, and of a Line, is that text itself.
+// Line is like Name but never doubles backslashes. It leaves the output of Name and Line unchanged.
 func Line(s string) string { return escaped(s, false, false) }
 
-// Lines is Line with the line ends kept, for a text whose line ends are ours.
+// Lines is like Line but keeps newlines. Use it only if the newlines are trusted.
 func Lines(s string) string { return escaped(s, false, true) }
 
-// Short is the Name of the beginning of a text, with at most limit characters, the last
-// of which is "…" if something is missing.
+// Short is like Name but truncates the result to limit characters, ending it with "…" if it was cut.
 func Short(s string, limit int) string {
 	end := 0
-	for i := range s { // what lies behind is not looked at, however long it is
+	for i := range s { // stop at the limit, however long s is
 		if end++; end > limit {
 			return Clip(Name(s[:i])+"…", limit)
 		}
@@ -47,8 +42,8 @@ func Short(s string, limit int) string {
 	return Clip(Name(s), limit)
 }
 
-// Clip shortens what Name, Line or Lines made to at most limit characters, and cuts no
-// escape in two. The last character is "…" if something is missing.
+// Clip truncates the output of Name, Line or Lines to limit characters without splitting an escape. The result ends
+// with "…" if it was cut.
 func Clip(text string, limit int) string {
 	switch {
 	case len(text) <= limit:
@@ -68,8 +63,7 @@ func Clip(text string, limit int) string {
 	return text
 }
 
-// Boundary is the last place in a text, at most at, that is neither inside of a character
-// nor of an escape.
+// Boundary returns the largest byte offset, not above at, that splits neither a character nor an escape.
 func Boundary(text string, at int) int {
 	if at >= len(text) {
 		return len(text)
@@ -86,11 +80,11 @@ func Boundary(text string, at int) int {
 	return at
 }
 
-// Seen reports whether every character of a text is seen as it is.
+// Seen reports whether every character of s is visible without escaping.
 func Seen(s string) bool { return first(s, false, false) == len(s) }
 
-// JSON is a JSON text that means the same and has every hidden character of its texts as
-// an escape. White space between its values stays.
+// JSON returns an equivalent JSON text with every hidden character in its strings escaped. White space between values
+// is kept.
 func JSON[T string | []byte](text T) T {
 	s := string(text)
 	at := strings.IndexFunc(s, hiddenInJSON)
@@ -116,13 +110,12 @@ func JSON[T string | []byte](text T) T {
 	return T(b.String())
 }
 
-// hiddenInJSON leaves out the controls that JSON has as white space, and as escapes
-// anyway. A replacement character may stand for what is not UTF-8.
+// hiddenInJSON is like hidden but ignores C0 controls, which in JSON are either white space or already escaped. It
+// includes the replacement character, which may represent invalid UTF-8.
 func hiddenInJSON(r rune) bool { return r >= 0x7f && (r == utf8.RuneError || hidden(r)) }
 
-// hidden reports whether a character is not seen as itself: controls, line and paragraph
-// separators, marks of direction, what joins or separates without width, tags, fillers and
-// selectors, spaces other than the one of ASCII, and what is no character.
+// hidden reports whether r must be escaped: controls, line and paragraph separators, bidirectional marks, zero-width
+// characters, tags, fillers, variation selectors, non-ASCII spaces and unassigned code points.
 func hidden(r rune) bool {
 	switch {
 	case r < 0x7f:
@@ -142,7 +135,7 @@ var blank = &unicode.RangeTable{
 	R32: []unicode.Range32{{Lo: 0x16fe4, Hi: 0x16fe4, Stride: 1}, {Lo: 0x1d159, Hi: 0x1d159, Stride: 1}},
 }
 
-// escaped writes a text; double keeps apart what is escaped from what looks so.
+// escaped escapes s. If double is set, ambiguous backslashes are doubled; if lines is set, newlines are kept.
 func escaped(s string, double, lines bool) string {
 	at := first(s, double, lines)
 	if at == len(s) {
@@ -178,7 +171,7 @@ func escaped(s string, double, lines bool) string {
 	return b.String()
 }
 
-// first is where a text first differs from its escaped form, its length if nowhere.
+// first returns the offset of the first byte that needs escaping, or len(s).
 func first(s string, double, lines bool) int {
 	for at := 0; at < len(s); {
 		c := s[at]
@@ -210,8 +203,8 @@ func backslashes(s string) int {
 	return n
 }
 
-// ambiguous reports whether backslashes in front of rest would be read as part of an
-// escape: rest begins with what becomes one, or with what one has behind its backslash.
+// ambiguous reports whether backslashes before rest could be mistaken for part of an escape, because rest starts with a
+// character that will be escaped or with the body of an escape.
 func ambiguous(rest string) bool {
 	if rest == "" {
 		return false
@@ -223,8 +216,8 @@ func ambiguous(rest string) bool {
 // longest is the length of the longest escape, \U000e0001.
 const longest = 10
 
-// escape is how many bytes at the beginning of rest are what an escape has behind its
-// backslash; 0 if they are none that this package writes.
+// escape returns the length of the escape body (the part after the backslash) at the start of rest, or 0 if it is not
+// one that this package writes.
 func escape(rest string) int {
 	if rest == "" {
 		return 0

@@ -1,14 +1,13 @@
-// Package scrub owns how a value that must not be told is found in the text of others, such
-// as the error of a cloud (EX-41): whole, quoted, with its control characters replaced, or
-// cut short, as a message cuts what it quotes.
+// Package scrub removes secret values from untrusted text, such as a cloud API's error message (EX-41). It finds a
+// value that appears verbatim, quoted, truncated, or with its control characters replaced.
 //
-// A value that has fewer than 12 bytes is found where it stands whole, in each of the forms
-// that Forms lists. Of a longer one the start is enough, and after an ellipsis the end: the
-// text and the value are compared in three views (fold.go), as they are written, without
-// their escapes, and without what messages replace. Of a path, every longer part counts.
+// A value shorter than 12 bytes must appear whole, in one of the spellings that Forms returns. For a longer value a
+// prefix is enough, or a suffix after an ellipsis. Text and value are compared in three views (fold.go): verbatim, with
+// escapes decoded, and without the characters that messages replace. The longer segments of a path are matched
+// separately too.
 //
-// Looking through a text takes time linear in it, whatever the values are: where values are
-// made to be compared at length, and again at the next byte, the rest of the text goes.
+// A scan takes time linear in the length of the text. If adversarial values exhaust the comparison budget, the rest of
+// the text is redacted.
 //
-// It must never know where values and texts come from.
+// The package must never know where values and texts come from.
 package scrub

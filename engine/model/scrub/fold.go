@@ -13,27 +13,26 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// mode is how a view reads a text.
+// mode selects how a view normalizes text.
 type mode int
 
 const (
 	asWritten mode = iota
-	// unescaped reads an escape as what it stands for, and no backslash. However often a text
-	// is quoted, as Go, JSON or Python do, it reads the same: a backslash before an escape may
-	// be its own or a character of the text, and whichever it is it is not read.
+	// unescaped decodes escapes and drops all other backslashes. A text therefore has the same form however often Go,
+	// JSON or Python has quoted it.
 	unescaped
-	// bare reads besides only what messages show as it is: no control character, nothing that
-	// is not UTF-8, and neither of the two signs that these are replaced by.
+	// bare is like unescaped but also drops control characters, invalid UTF-8, and the '?' and U+FFFD that messages
+	// replace them with.
 	bare
 )
 
-// folded is a text as a view reads it, and where in the text each byte of it comes from.
+// folded is a normalized text, with the range of the original that each byte came from.
 type folded struct {
 	text     string
-	from, to []int // nil = it is the text itself
+	from, to []int // nil if the text is unchanged
 }
 
-// span is where in the text some bytes of what was read come from; there is one at least.
+// span maps a non-empty range of the normalized text back to the original.
 func (f folded) span(from, to int) span {
 	if f.from == nil {
 		return span{from, to}
@@ -41,8 +40,8 @@ func (f folded) span(from, to int) span {
 	return span{f.from[from], f.to[to-1]}
 }
 
-// fold reads a text. The law that all else rests on: what a text reads as does not change
-// when it is quoted.
+// fold normalizes text. The package relies on this invariant: except in mode asWritten, quoting a text does not change
+// the result.
 func fold(text string, m mode) folded {
 	if m == asWritten || !strings.ContainsFunc(text, func(r rune) bool { return r == '\\' || m == bare && dropped(r) }) {
 		return folded{text: text}
@@ -66,8 +65,8 @@ func fold(text string, m mode) folded {
 // dropped reports whether a message may show something else in place of a character.
 func dropped(r rune) bool { return r == '?' || r == utf8.RuneError || !unicode.IsPrint(r) }
 
-// unit is the first character of a text, with the backslashes before it, and what it stands
-// for; "" for backslashes before a character that stands for itself.
+// unit decodes the first character or escape of text and returns the bytes consumed. Backslashes that start no escape
+// decode to "".
 func unit(text string) (what string, size int) {
 	slashes := backslashes(text)
 	if slashes == 0 {
@@ -82,7 +81,7 @@ func backslashes(text string) int { return len(text) - len(strings.TrimLeft(text
 
 var controls = map[byte]string{'a': "\a", 'b': "\b", 'f': "\f", 'n': "\n", 'r': "\r", 't': "\t", 'v': "\v"}
 
-// escape is what the start of a text means behind a backslash; "" and 0 = itself.
+// escape decodes the escape body at the start of text, which follows a backslash. It returns "", 0 if there is none.
 func escape(text string) (what string, size int) {
 	if text == "" {
 		return "", 0
@@ -108,7 +107,7 @@ func escape(text string) (what string, size int) {
 	return "", 0
 }
 
-// surrogates is the character of \u with a value, of which rest may hold the other half.
+// surrogates decodes a \u escape with the given value, combining it with a low surrogate at the start of rest.
 func surrogates(value rune, rest string) (what string, size int) {
 	if slashes := backslashes(rest); utf16.IsSurrogate(value) && slashes > 0 && strings.HasPrefix(rest[slashes:], "u") {
 		if low, ok := figures(rest[slashes+1:], 4); ok {
@@ -120,7 +119,7 @@ func surrogates(value rune, rest string) (what string, size int) {
 	return string(value), 5
 }
 
-// figures is a number of so many hexadecimal digits.
+// figures parses count hexadecimal digits.
 func figures(text string, count int) (rune, bool) {
 	if len(text) < count {
 		return 0, false
@@ -135,8 +134,8 @@ func figures(text string, count int) (rune, bool) {
 	return rune(value), true
 }
 
-// Forms are the ways in which others write a text: as it is, as Go and as JSON quote it, and
-// these quoted once more, as where an error holds the body of an answer.
+// Forms returns the spellings in which text may appear in a message: verbatim, quoted by Go or JSON, and quoted twice,
+// as when an error includes a response body.
 func Forms(text string) []string {
 	forms := map[string]bool{text: true}
 	for range 2 {

@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// view is one way to read values and texts, and the values as they read in it.
+// view indexes the values as normalized by one mode.
 type view struct {
 	mode   mode
 	starts map[string][]entry // by their first grip bytes
 	ends   map[string][]entry // by their last
 }
 
-// entry is a value as a view reads it. A part belongs to a value, and is none.
+// entry is a normalized value. part is set if it is only a path segment of a value.
 type entry struct {
 	text string
 	part bool
@@ -32,8 +32,8 @@ func (v *view) add(e entry) {
 	}
 }
 
-// find lists where values stand in a text: as far as it goes on as one of them does, or with
-// copies where one stands whole.
+// find returns the spans of text that match a prefix of a value, or a suffix after an ellipsis. If copies is set, only
+// whole values match.
 func (v *view) find(text string, copies bool) []span {
 	if len(v.starts) == 0 {
 		return nil
@@ -47,8 +47,8 @@ func (v *view) find(text string, copies bool) []span {
 	return spans
 }
 
-// allowance is how many bytes and entries are compared at most, for a text of so many bytes:
-// enough for thousands of values that begin alike, which keys and certificates do.
+// allowance returns the comparison budget, in bytes and entries, for a text of the given length. It is enough for
+// thousands of values with a common prefix, such as keys and certificates.
 func allowance(length int) int { return 64*length + 1<<24 }
 
 func (v *view) heads(f folded, copies bool, work *int) []span {
@@ -71,7 +71,7 @@ func (v *view) heads(f folded, copies bool, work *int) []span {
 	return spans
 }
 
-// tails lists the ends of values that stand behind an ellipsis: of what was cut in its middle.
+// tails finds suffixes of values that follow an ellipsis, as left when a value is shortened in the middle.
 func (v *view) tails(f folded, work *int) []span {
 	var spans []span
 	behind := -1 // the latest ellipsis that is grip bytes back
@@ -111,7 +111,7 @@ func commonEnd(a, b string) int {
 	return n
 }
 
-// exact are texts that are only found whole: true for those that belong to a part.
+// exact holds the strings that only match whole. forms maps each to whether it is just a path segment.
 type exact struct {
 	forms   map[string]bool
 	lengths [256][]int // of the forms, the longest first, by their first byte

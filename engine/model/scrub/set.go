@@ -8,18 +8,18 @@ import (
 	"unicode/utf8"
 )
 
-// Redacted stands where a value was.
+// Redacted replaces a scrubbed value.
 const Redacted = "(redacted)"
 
-// Set are the values that no text may repeat. The zero value has none. It is safe for
-// concurrent use, and printing it shows none of its values.
+// Set is a set of secret values to scrub. The zero value is empty. It is safe for concurrent use, and printing it
+// reveals no value.
 type Set struct {
 	mu       sync.RWMutex
-	contents func() *contents // fmt follows a pointer, for some verbs, and never a function; nil = none
+	contents func() *contents // a func because fmt follows pointers for some verbs; nil if empty
 }
 
-// contents are the values of a set, and where to look for them. Values come often and texts
-// seldom: a value waits until there is a text to look through, and is then indexed once.
+// contents holds the values of a Set and their indexes. Values are added often and texts scanned rarely, so indexing is
+// deferred until the next scan.
 type contents struct {
 	known   map[string]bool
 	waiting []string
@@ -27,7 +27,7 @@ type contents struct {
 	whole   exact
 }
 
-// Add makes the set hold a value. An empty one is in every text, and is left out.
+// Add adds a value to the set. It ignores the empty string, which would match everywhere.
 func (s *Set) Add(value string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -41,15 +41,13 @@ func (s *Set) Add(value string) {
 	}
 }
 
-// Scrub takes the values of the set out of a text: whole, as Go, JSON or a terminal's text
-// quotes them, once or more, and cut short. A text that holds none comes back as it is, and
-// so does one that was scrubbed.
+// Scrub replaces each value of the set in text with Redacted, including values that are truncated or quoted any number
+// of times by Go, JSON or terminal escaping. It is idempotent and leaves other text unchanged.
 func (s *Set) Scrub(text string) string {
 	c, done := s.read()
 	defer done()
 	for c != nil {
-		// What is taken out can make what is left read differently. Each round leaves less
-		// that is not Redacted, so there is a last one.
+		// A replacement can create new matches. Each round shrinks the unredacted text, so the loop terminates.
 		spans := c.find(text, false)
 		if len(spans) == 0 {
 			break
@@ -59,15 +57,15 @@ func (s *Set) Scrub(text string) string {
 	return text
 }
 
-// Holds reports whether a value of the set stands whole in a text, however it is quoted. It
-// is the narrower question: what merely begins as a value does is no copy of it.
+// Holds reports whether text contains a whole value of the set, however quoted. Unlike Scrub, it ignores partial
+// matches.
 func (s *Set) Holds(text string) bool {
 	c, done := s.read()
 	defer done()
 	return c != nil && len(c.find(text, true)) > 0
 }
 
-// read gives the contents, all indexed, until done; nil = none.
+// read returns the indexed contents, or nil if the set is empty. They are read-locked until done is called.
 func (s *Set) read() (c *contents, done func()) {
 	s.mu.Lock()
 	if s.contents != nil {
@@ -75,7 +73,7 @@ func (s *Set) read() (c *contents, done func()) {
 		c.settle()
 	}
 	s.mu.Unlock()
-	s.mu.RLock() // what was added in between is not in what is read yet, and waits
+	s.mu.RLock() // values added between the two locks are indexed by the next read
 	return c, s.mu.RUnlock
 }
 
@@ -87,19 +85,17 @@ func newContents() *contents {
 }
 
 const (
-	// grip is how many bytes of a value, from its start, are enough to know it by.
+	// grip is the length in bytes of the shortest prefix or suffix that counts as a match.
 	grip = 12
-	// A part of a path is told beside the whole where it has minPart bytes, in paths that a
-	// system takes at all.
+	// A path segment of at least minPart bytes is also matched by itself, if the path has at most maxPath bytes.
 	minPart = 8
 	maxPath = 4096
-	// maxWhole is how long, in bytes, a value is that is looked for in all its forms although
-	// it is not short. Next to nothing is left of one without its backslashes; if it is longer
-	// these are so many that they are found as they are written.
+	// maxWhole is the maximum length in bytes of a value that is searched in all its Forms because little remains of it
+	// without backslashes. A longer one has enough backslashes to match verbatim.
 	maxWhole = 1024
 )
 
-// settle indexes the values that wait.
+// settle indexes the values added since the last scan.
 func (c *contents) settle() {
 	for _, value := range c.waiting {
 		c.index(value, false)
@@ -137,9 +133,8 @@ func (c *contents) index(value string, part bool) {
 // span is a piece of a text, in bytes.
 type span struct{ from, to int }
 
-// find lists where values stand in a text, but for what is within a Redacted: in order, none
-// overlapping another, and the Redacted that stand there as well. nil = nowhere. With copies,
-// only whole values count.
+// find returns the sorted, disjoint spans of text to replace, including existing Redacted marks. It ignores matches
+// inside such a mark and returns nil if there are no others. If copies is set, only whole values match.
 func (c *contents) find(text string, copies bool) []span {
 	found := c.whole.find(text, copies)
 	for i := range c.views {
@@ -177,7 +172,7 @@ func marksIn(text string) []span {
 	}
 }
 
-// onRunes is a span that cuts no character in two.
+// onRunes widens s to rune boundaries.
 func onRunes(text string, s span) span {
 	for n := 1; n < utf8.UTFMax && s.from > 0 && !utf8.RuneStart(text[s.from]); n++ {
 		s.from--
@@ -188,7 +183,7 @@ func onRunes(text string, s span) span {
 	return s
 }
 
-// merged are spans in order, with one for those that overlap.
+// merged sorts spans and merges those that overlap.
 func merged(spans []span) []span {
 	slices.SortFunc(spans, func(a, b span) int { return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(b.to, a.to)) })
 	out := spans[:1]
@@ -202,7 +197,7 @@ func merged(spans []span) []span {
 	return out
 }
 
-// without is a text with Redacted in place of each span.
+// without returns a text with Redacted in place of each span.
 func without(text string, spans []span) string {
 	var out strings.Builder
 	from := 0

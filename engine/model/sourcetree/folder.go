@@ -14,8 +14,7 @@ import (
 	"unicode/utf8"
 )
 
-// Manifest is the hex SHA-256 of every file below a folder, by its path relative to
-// the folder.
+// Manifest returns the hex SHA-256 of every file below a folder, by its path relative to the folder.
 func (r *Reader) Manifest(ctx context.Context, p string) (map[string]string, error) {
 	at, info, err := r.find(p)
 	if err != nil {
@@ -65,7 +64,7 @@ type walk struct {
 	seen   int // entries, left-out ones included
 }
 
-// entriesPerFile is how many entries a walk looks at for each file that it may find.
+// entriesPerFile times the file limit is the number of directory entries that a walk may examine.
 const entriesPerFile = 10
 
 func (w *walk) folder(dir string) error {
@@ -112,8 +111,7 @@ func (w *walk) file(at string) error {
 	return nil
 }
 
-// entries are those of one folder, sorted by name; their number is bounded before they
-// are read.
+// entries returns the entries of dir, sorted by name. The limit on their number applies while reading.
 func (w *walk) entries(dir string) ([]fs.DirEntry, error) {
 	f, err := w.reader.Tree.Open(dir)
 	if err != nil {

@@ -51,7 +51,7 @@ func (r *Reader) Package(ctx context.Context, w io.Writer, p string) error {
 const (
 	madeBy         = 3<<8 | 20 // version 2.0 on Unix
 	needed         = 20
-	firstDay       = 0x21 // 1980-01-01, where the format's time begins
+	firstDay       = 0x21 // 1980-01-01, the zip epoch
 	utf8Name       = 0x800
 	plainFile      = 0o644 << 16
 	executableFile = 0o755 << 16

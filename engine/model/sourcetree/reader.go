@@ -1,10 +1,8 @@
-// Package sourcetree reads the files that came with a config: it finds what a path of
-// the config names, and gives the text, the package or the manifest that the path
-// stands for (providers.md 5, 6.2, 6.3).
+// Package sourcetree reads the files that accompany a config. It resolves a path from the config and returns the
+// corresponding text, package or manifest (providers.md 5, 6.2, 6.3).
 //
-// A tree is an fs.FS. Nothing leaves it: neither an absolute path nor "..", and no link
-// is followed, not even one that stays inside. The package must never know the
-// language, a provider or who keeps the tree.
+// A tree is an fs.FS. Neither an absolute path nor ".." can escape it, and symlinks are never followed, even within the
+// tree. The package must never know the language, a provider or where the tree is stored.
 package sourcetree
 
 import (
@@ -21,9 +19,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// Reader reads one tree within limits that hold for all its calls together. It serves
-// one goroutine. Its errors say what is wrong with which path, relative to the tree; one
-// about a file that is not there is an fs.ErrNotExist.
+// Reader reads one tree, within limits that apply across all its calls. It is not safe for concurrent use. Its errors
+// name paths relative to the tree, and wrap fs.ErrNotExist for a missing file.
 type Reader struct {
 	Tree   fs.FS
 	Limits Limits // a zero field takes its default
@@ -59,7 +56,7 @@ func (l Limits) orDefault() Limits {
 	return l
 }
 
-// Text is the content of a file, which must be UTF-8; line ends stay as they are.
+// Text returns the content of a file, which must be UTF-8; line ends stay as they are.
 func (r *Reader) Text(ctx context.Context, p string) (string, error) {
 	at, err := r.findFile(p)
 	if err != nil {
@@ -111,7 +108,7 @@ const (
 	KindOther // a device, a pipe or a socket
 )
 
-// Look tells what is at a path; a link on the way is an error.
+// Look returns the kind of file at p. A symlink anywhere in the path is an error.
 func (r *Reader) Look(p string) (Kind, error) {
 	_, info, err := r.find(p)
 	switch {
@@ -127,7 +124,7 @@ func (r *Reader) Look(p string) (Kind, error) {
 	return KindOther, nil
 }
 
-// Rooted is a tree that has names outside of itself: a folder of a machine.
+// Rooted is a tree backed by a host directory, whose files also have absolute paths.
 type Rooted interface {
 	// Inside turns an absolute path into one relative to the tree; false when it leads
 	// elsewhere.
@@ -137,7 +134,7 @@ type Rooted interface {
 // maxPath bounds a path, in bytes.
 const maxPath = 4096
 
-// find is the plain spelling of a path and what is there. No part of it is a link.
+// find returns the cleaned path and its file info. It fails if any path element is a symlink.
 func (r *Reader) find(p string) (string, fs.FileInfo, error) {
 	at, err := r.locate(p)
 	if err != nil {
@@ -191,7 +188,7 @@ func (r *Reader) locate(p string) (string, error) {
 		p = inside
 	}
 	clean := path.Clean(p)
-	if !fs.ValidPath(clean) { // what is left of ".." leads out
+	if !fs.ValidPath(clean) { // a remaining ".." escapes the tree
 		return "", outside
 	}
 	return clean, nil
@@ -212,8 +209,7 @@ func kindOf(info fs.FileInfo) string {
 	}
 }
 
-// bare says what is wrong with the path as it was given, and names no folder of the
-// machine.
+// bare rewrites err to name the path as the config gave it, without revealing a host directory.
 func bare(p string, err error) error {
 	var pathError *fs.PathError
 	switch {
@@ -248,7 +244,7 @@ func (r *Reader) copyFile(ctx context.Context, w io.Writer, at string, limit int
 		return 0, fmt.Errorf("'%s' changed while it was opened", Shown(at))
 	}
 	if g, ok := w.(interface{ Grow(n int) }); ok && info.Size() <= limit {
-		g.Grow(int(info.Size()) + bytes.MinRead) // io.Copy asks for so much room once more
+		g.Grow(int(info.Size()) + bytes.MinRead) // io.Copy needs MinRead spare bytes for its final read
 	}
 	n, err := io.Copy(w, &contextReader{ctx, io.LimitReader(f, min(limit, limits.TotalBytes-r.read)+1)})
 	r.read += n
@@ -265,7 +261,7 @@ func (r *Reader) copyFile(ctx context.Context, w io.Writer, at string, limit int
 	return n, nil
 }
 
-// contextReader ends with its context.
+// contextReader is a reader that fails once its context is done.
 type contextReader struct {
 	ctx context.Context
 	r   io.Reader
@@ -278,7 +274,7 @@ func (c *contextReader) Read(p []byte) (int, error) {
 	return c.r.Read(p)
 }
 
-// Shown is a path, or another name, in a message: one line, of bounded length.
+// Shown formats a path or other name for a message: escaped, on one line and of bounded length.
 func Shown(p string) string { return safetext.Short(p, maxShown) }
 
 const maxShown = 200 // characters

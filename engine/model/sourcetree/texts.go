@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// Texts is the tree of files that are kept as texts by path. A name that is no path of
-// a tree ("../x") cannot be reached. Files carry no execute bit.
+// Texts returns an in-memory tree of the given file contents, keyed by path. Invalid paths such as "../x" are
+// unreachable. No file is executable.
 func Texts(files map[string]string) fs.FS {
 	t := &texts{files: files, folders: map[string]map[string]bool{".": {}}}
 	for name := range files {
@@ -34,7 +34,7 @@ type texts struct {
 	folders map[string]map[string]bool // path → names in it
 }
 
-// Open implements fs.FS. What is both a file and a folder of others is the file.
+// Open implements fs.FS. A name that is both a file and a directory opens as the file.
 func (t *texts) Open(name string) (fs.File, error) {
 	if !fs.ValidPath(name) {
 		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrInvalid}

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 )
 
-// Folder is the tree of a folder of this machine. Links in it are seen, never followed
-// out of it: every access goes through os.Root.
+// Folder is a tree backed by a host directory. All access goes through os.Root, so symlinks are visible but cannot lead
+// outside.
 type Folder struct {
 	root *os.Root
 	fsys fs.ReadLinkFS
@@ -17,7 +17,7 @@ type Folder struct {
 	names []string
 }
 
-// OpenFolder opens the tree of a folder; Close ends it.
+// OpenFolder opens dir as a tree. The caller must close it.
 func OpenFolder(dir string) (*Folder, error) {
 	absolute, err := filepath.Abs(dir)
 	if err != nil {
@@ -38,7 +38,7 @@ func OpenFolder(dir string) (*Folder, error) {
 	return f, nil
 }
 
-// Close releases the folder; what was read of it stays.
+// Close releases the directory. Data already read stays valid.
 func (f *Folder) Close() error { return f.root.Close() }
 
 // Open implements fs.FS.

@@ -8,9 +8,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// At gives an error the place at which a document that Parse has read names a key first: as a
-// header, before a '=' or in an inline table. path leads to the key, table by table; it cannot lead
-// through an array. A key that the document does not name leaves only the file.
+// At sets the position of err to the first occurrence of a key in a document that Parse accepted: in a header, before
+// '=' or in an inline table. path names the key table by table and cannot pass through an array. If the key is absent,
+// only the file is set.
 func At(err *model.Error, file string, data []byte, path ...string) *model.Error {
 	err.File = file
 	data = withoutMark(data)
@@ -32,7 +32,7 @@ func At(err *model.Error, file string, data []byte, path ...string) *model.Error
 	return err
 }
 
-// names are the parts of a dotted key.
+// names returns the parts of a dotted key.
 func names(key unstable.Iterator) []string {
 	var parts []string
 	for key.Next() {
@@ -41,8 +41,7 @@ func names(key unstable.Iterator) []string {
 	return parts
 }
 
-// find is the part of a key that path leads to, nil when e does not name it. e stands in the
-// table under.
+// find returns the key node in e that path names, or nil. under is the path of the table that contains e.
 func find(e *unstable.Node, under, path []string) *unstable.Node {
 	at := slices.Clone(under)
 	for key := e.Key(); key.Next(); {

@@ -1,9 +1,7 @@
-// Package tomltext reads TOML as plain values whose types are kept: string, bool, int64,
-// float64, []any and map[string]any; what the values have no word for, dates and times,
-// stays the TOML library's type, so that no accessor takes it for something else.
+// Package tomltext parses TOML into plain typed values: string, bool, int64, float64, []any and map[string]any. Dates
+// and times keep the TOML library's types, so that they cannot be mistaken for anything else.
 //
-// It owns where a mistake stands and how deep a document may nest. It must never know
-// what the keys mean, nor open a file.
+// It owns error positions and the nesting limit. It must never know what the keys mean, or open a file.
 package tomltext
 
 import (
@@ -23,9 +21,8 @@ import (
 // MaxDepth bounds how deep tables and arrays nest.
 const MaxDepth = 100
 
-// Parse reads a document. An error has that kind, names the file and, for a mistake in
-// the notation, has its place there. The caller bounds the size. A byte order mark, which editors
-// of Windows put first, is no part of the document.
+// Parse parses a document, ignoring a leading byte order mark. An error has the given kind, names the file and, for a
+// syntax error, has a position. The caller must limit the size of data.
 func Parse(kind model.Kind, file string, data []byte) (map[string]any, error) {
 	data = withoutMark(data)
 	var table map[string]any
@@ -56,7 +53,7 @@ func mistake(kind model.Kind, file string, data []byte, err error) error {
 	return located
 }
 
-// locate gives an error a place. column counts bytes from 1, as the library does.
+// locate sets the position of an error. column counts bytes from 1, as the library does.
 func locate(located *model.Error, data []byte, line, column int) {
 	text := lineOf(string(data), line)
 	at := min(max(column-1, 0), len(text)) // in bytes, as the library counts
@@ -68,7 +65,7 @@ func locate(located *model.Error, data []byte, line, column int) {
 
 func valid(text string) string { return strings.ToValidUTF8(text, string(utf8.RuneError)) }
 
-// lineOf is a line of a text, counted from 1, without its end.
+// lineOf returns a line of a text, counted from 1, without its end.
 func lineOf(text string, n int) string {
 	for range n - 1 {
 		_, rest, ok := strings.Cut(text, "\n")
@@ -81,7 +78,7 @@ func lineOf(text string, n int) string {
 	return strings.TrimSuffix(line, "\r")
 }
 
-// tooDeep is the outermost key that leads too deep, "" when none does.
+// tooDeep returns the outermost key that leads too deep, "" when none does.
 func tooDeep(key string, v any, left int) string {
 	if left < 0 {
 		return key
@@ -110,7 +107,7 @@ func outer(key, inner string) string {
 	return key
 }
 
-// TypeName is what the notation calls a value's type, for messages.
+// TypeName returns the TOML name of the type of v, for messages.
 func TypeName(v any) string {
 	switch v.(type) {
 	case string:
@@ -133,8 +130,8 @@ func TypeName(v any) string {
 	return "a date-time"
 }
 
-// Plain reports whether a value, at any depth, has a counterpart in a config; where it
-// has none, key is the dotted way to it.
+// Plain reports whether v and all its contents can be represented in a config. If not, key is the dotted path of the
+// offending value.
 func Plain(v any) (key string, ok bool) {
 	switch v := v.(type) {
 	case string, bool, int64, float64:
