@@ -1,9 +1,7 @@
-// Package legacy owns the form in which releases 0.3 and 0.4 of Atlantide for Python keep
-// their state in an SQL database (ST-3, ST-23): how it is told, read and locked, and how
-// it makes room for the form of this release. The stores below package state give it a
-// connection and do the rest.
+// Package legacy detects, reads, locks and drops the SQL tables of releases 0.3 and 0.4 of Atlantide for Python (ST-3,
+// ST-23). The stores supply the connection and do the rest of the conversion.
 //
-// It must never write a row or an output: whoever writes has converted the store before.
+// It must never write a row or an output: a store is converted before its first write.
 package legacy
 
 import (
@@ -19,34 +17,33 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Conn runs statements; what belongs together comes in one transaction of the caller.
+// Conn runs statements within the caller's transaction.
 type Conn interface {
-	// Query gives every row to each.
+	// Query calls each for every row of the result.
 	Query(ctx context.Context, query string, each func(scan func(...any) error) error, args ...any) error
 	Exec(ctx context.Context, query string, args ...any) (affected int64, err error)
 }
 
-// Form is a database of the older form.
+// Form accesses the legacy schema in one SQL dialect.
 type Form struct {
 	// Columns is the query for the names of the columns of table nodes.
 	Columns string
-	// Now is the expression for the time, in seconds since 1970.
+	// Now returns an SQL expression for the current Unix time in seconds.
 	Now func() string
-	// Margin is how many seconds a hold is kept from others after it ended.
+	// Margin is how many seconds after its expiry a lock still cannot be taken over.
 	Margin float64
-	// Imported makes ours what release 0.3 recorded, its digests and what it sealed; nil
-	// leaves it as it is.
+	// Imported converts the digests and sealed values of release 0.3. If it is nil, they are left unchanged.
 	Imported func(ctx context.Context, s *state.Snapshot) error
 }
 
-// columns that only the older form has, and those that release 0.3 had not yet.
+// ownColumn identifies the legacy schema. The other two columns are missing in release 0.3.
 const (
 	ownColumn      = "outputs_json"
 	refsColumn     = "ref_digests_json"
 	orderingColumn = "depends_on_json"
 )
 
-// Present reports whether the database has the older form.
+// Present reports whether the database has the legacy schema.
 func (f Form) Present(ctx context.Context, c Conn) (bool, error) {
 	columns, err := f.columns(ctx, c)
 	return slices.Contains(columns, ownColumn), err
@@ -84,8 +81,8 @@ func count(text string) (int64, error) {
 	return n, nil
 }
 
-// Load reads everything, as the rows of partition. Columns that release 0.3 had not are
-// read as empty; nothing is added to the database.
+// Load reads the whole state as the content of partition, without modifying the database. Columns missing in release
+// 0.3 are read as empty.
 func (f Form) Load(ctx context.Context, c Conn, partition string) (*state.Snapshot, error) {
 	columns, err := f.columns(ctx, c)
 	if err != nil {
@@ -116,7 +113,7 @@ func (f Form) Load(ctx context.Context, c Conn, partition string) (*state.Snapsh
 		if err != nil {
 			return err
 		}
-		// The same on every reading, and after the conversion.
+		// Deterministic, so that every read and the conversion agree.
 		row.RowUID = uuid.NewSHA1(namespace, []byte(row.ID)).String()
 		s.AddRecorded(row)
 		return nil
@@ -146,7 +143,7 @@ func (f Form) loadOutputs(ctx context.Context, c Conn, s *state.Snapshot) error 
 	return nil
 }
 
-// scanRow reads a row through the form that every reader of rows shares.
+// scanRow decodes a row through state.RowFromDocument, as other readers do.
 func scanRow(scan func(...any) error) (*state.Row, error) {
 	names := []string{"outputs", "properties", "dependencies", "secret_digests", "ref_digests", "depends_on"}
 	documents := make([]string, len(names))
@@ -171,7 +168,7 @@ func scanRow(scan func(...any) error) (*state.Row, error) {
 	return state.RowFromDocument(doc)
 }
 
-// Drop removes the tables. The caller has what they held.
+// Drop drops the legacy tables. The caller must have read their content.
 func (f Form) Drop(ctx context.Context, c Conn) error {
 	for _, table := range []string{"nodes", "meta", "locks"} {
 		if _, err := c.Exec(ctx, "drop table "+table); err != nil {

@@ -8,15 +8,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// whole is the row of table locks that stands for the whole state; it is no node id. Next
-// to it stands one for every recorded node, which is what the other releases look at.
+// whole is the key of the row in table locks that locks the whole state; it is not a valid node id. Take also inserts a
+// row per node, because legacy releases check only those.
 const whole = "*"
 
-// Take locks the whole state; like the holds of the other releases it ends after ttl. Any
-// hold of somebody else that has not ended is a LockError. Epochs are the fences that the
-// other releases mint as well (ST-8a).
+// Take locks the whole state for ttl. Any unexpired lock of another holder is a LockError. Epochs come from the same
+// counter as the fences of legacy releases (ST-8a).
 func (f Form) Take(ctx context.Context, c Conn, holder string, ttl time.Duration) (model.Fence, error) {
-	// The counter first: its row is what everybody who takes a lock waits for.
+	// Increment the counter first: its row lock serializes all lockers.
 	epoch, err := f.mint(ctx, c)
 	if err != nil {
 		return model.Fence{}, err
@@ -52,7 +51,7 @@ func (f Form) mint(ctx context.Context, c Conn) (int64, error) {
 	return count(text)
 }
 
-// Minted is the counter of fences.
+// Minted returns the value of the fence counter.
 func (f Form) Minted(ctx context.Context, c Conn) (int64, error) {
 	text, err := f.meta(ctx, c, "fence")
 	if err != nil || text == "" {
@@ -61,7 +60,7 @@ func (f Form) Minted(ctx context.Context, c Conn) (int64, error) {
 	return count(text)
 }
 
-// Renew moves the end of the fence's hold; false when it is not its any more.
+// Renew extends the lock. It returns false if fence no longer holds it.
 func (f Form) Renew(ctx context.Context, c Conn, fence model.Fence, ttl time.Duration) (bool, error) {
 	if held, err := f.Holds(ctx, c, fence); err != nil || !held {
 		return false, err
@@ -83,7 +82,7 @@ func (f Form) Holds(ctx context.Context, c Conn, fence model.Fence) (held bool, 
 	return held && fence.Holder != "", err
 }
 
-// Listed is every hold; one of the whole state is listed once.
+// Listed returns all locks. A lock on the whole state is listed once, without its per-node rows.
 func (f Form) Listed(ctx context.Context, c Conn) ([]state.Hold, error) {
 	holds, err := f.rows(ctx, c)
 	var listed []state.Hold
@@ -99,7 +98,7 @@ func (f Form) Listed(ctx context.Context, c Conn) ([]state.Hold, error) {
 	return listed, err
 }
 
-// Break ends every hold of one holder and mints a fence beyond theirs.
+// Break removes all locks of holder and mints a newer fence.
 func (f Form) Break(ctx context.Context, c Conn, holder string) (held bool, err error) {
 	if _, err := f.mint(ctx, c); err != nil {
 		return false, err
@@ -108,7 +107,7 @@ func (f Form) Break(ctx context.Context, c Conn, holder string) (held bool, err 
 	return broken > 0, err
 }
 
-// rows are the rows of table locks, that of the whole state with no node.
+// rows returns the rows of table locks. The lock on the whole state has an empty Node.
 func (f Form) rows(ctx context.Context, c Conn) (holds []state.Hold, err error) {
 	err = c.Query(ctx, "select node_id, owner, fence, expires_at - "+f.Now()+" from locks order by case node_id when '"+whole+"' then 0 else 1 end, node_id",
 		func(scan func(...any) error) error {

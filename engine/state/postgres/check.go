@@ -7,8 +7,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Checks says how the database is for a command line, every row of it whatever the others
-// say (RF-27). It writes nothing, and makes no table.
+// Checks runs the health checks for the command line and returns a result for each, even if some fail (RF-27). It
+// writes nothing and creates no tables.
 func (s *Store) Checks(ctx context.Context) []state.Check {
 	ctx, cancel := context.WithTimeout(ctx, s.options.Timeout)
 	defer cancel()
@@ -26,7 +26,7 @@ func (s *Store) Checks(ctx context.Context) []state.Check {
 	if err := supported(version); err != nil {
 		tables.Status, tables.Detail = state.CheckFail, err.Error()
 	}
-	// Of either form; what is not there yet the first write makes, given the right to.
+	// This works for the legacy schema too. The first write creates missing tables, if the user has the privilege.
 	var missing, readOnly []string
 	var mayCreate bool
 	err = s.pool.QueryRow(ctx, `select coalesce(array_agg(name) filter (where oid is null), '{}'),

@@ -14,14 +14,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// commitStatement writes a batch. Its first part is the fence (LS-13): the update of
-// the partition's row, whose predicate the server evaluates again after it waited for
-// another writer or claimant; everything else joins what it returns, so that without
-// that row nothing is written. $12 and $13 name the plan that must run, if any. A JSON null
-// arrives as an SQL one. Keys that are both removed and put are put.
+// commitStatement writes a batch. Its first CTE is the fence (LS-13): it updates the partition's row, and Postgres
+// re-evaluates the predicate after waiting for a concurrent writer or claim. Every other part joins its result, so
+// nothing is written if it matches no row. $12 and $13 identify the plan that must be running, if any. A JSON null
+// arrives as SQL null. A key that is both removed and put is put.
 //
-// A removal of nothing says so before it looks at the table: without statistics of a young
-// table the server would read the whole partition for it, at every commit.
+// Each delete first tests for an empty list. On a new table without statistics, Postgres would otherwise scan the whole
+// partition on every commit.
 const commitStatement = `
 with fenced as (
   update partitions set serial = serial + 1, installation_id = coalesce(nullif($11, ''), installation_id)
@@ -67,7 +66,7 @@ with fenced as (
 )
 select true from fenced`
 
-// Commit implements state.Writer. Writes of one run that come together share a statement.
+// Commit implements state.Writer. Concurrent writes of one run share a statement.
 func (s *Store) Commit(ctx context.Context, partition string, fence model.Fence, batch state.Batch) error {
 	return s.group.Commit(ctx, partition, fence, batch)
 }
@@ -77,7 +76,7 @@ func (s *Store) commit(ctx context.Context, partition string, fence model.Fence,
 	return s.commitUnder(ctx, partition, fence, batch, nil)
 }
 
-// commitUnder is commit while the plan runs; nil asks for none.
+// commitUnder is like commit but also requires that plan, if not nil, is being applied.
 func (s *Store) commitUnder(ctx context.Context, partition string, fence model.Fence, batch state.Batch, plan *runningPlan) error {
 	id, err := parsePartition(partition)
 	if err != nil {
@@ -103,7 +102,7 @@ func (s *Store) commitUnder(ctx context.Context, partition string, fence model.F
 	}, func(ctx context.Context) error { return s.convert(ctx, what, partition, fence) })
 }
 
-// commitArguments are $5 to $11.
+// commitArguments returns $5 to $11.
 func commitArguments(b state.Batch) ([]any, error) {
 	rows := make(map[string]record, len(b.PutRows))
 	for _, r := range b.PutRows {
@@ -144,15 +143,14 @@ func sources(o state.Output) []any {
 	return out
 }
 
-// record writes one record as JSON behind what there is.
+// record appends one record to dst as JSON.
 type record func(dst []byte) ([]byte, error)
 
 func valueRecord(v map[string]any) record {
 	return func(dst []byte) ([]byte, error) { return model.AppendJSON(dst, v) }
 }
 
-// recordset encodes records, in the order of their keys, as one JSON array: writers of
-// many rows then lock them in one order.
+// recordset encodes records as a JSON array sorted by key, so that all writers lock rows in the same order.
 func recordset(what string, records map[string]record) (string, error) {
 	const usual = 1 << 10 // bytes of a record
 	list := append(make([]byte, 0, 2+usual*len(records)), '[')
@@ -168,8 +166,7 @@ func recordset(what string, records map[string]record) (string, error) {
 	return string(append(list, ']')), nil
 }
 
-// without is the removed keys that are not put as well; ones that the database could
-// not hold are not in it either way.
+// without returns the removed keys that are not also put. It drops unstorable keys, which cannot be in the database.
 func without(removed []string, put map[string]record) []string {
 	out := make([]string, 0, len(removed))
 	for _, key := range removed {
@@ -180,10 +177,10 @@ func without(removed []string, put map[string]record) []string {
 	return out
 }
 
-// errFenceHolds is a refusal that was not for the fence.
+// errFenceHolds marks a rejected write whose fence is still current.
 var errFenceHolds = errors.New("the fence is the partition's")
 
-// refusal says why the fence let nothing through.
+// refusal returns the error that explains why a fenced statement matched no row.
 func (s *Store) refusal(ctx context.Context, what string, id uuid.UUID, fence model.Fence) error {
 	var epoch, version int64
 	var holder string
@@ -195,7 +192,7 @@ func (s *Store) refusal(ctx context.Context, what string, id uuid.UUID, fence mo
 	case errors.Is(err, pgx.ErrNoRows):
 		return fenced(what, partition, "it does not exist")
 	case err != nil:
-		// The refusal itself is certain; only its reason is not.
+		// The write was certainly rejected; only the reason is unknown.
 		return fenced(what, partition, "the run's lock is not the current one")
 	case version > supportedVersion:
 		return supported(version)

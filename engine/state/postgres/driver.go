@@ -6,8 +6,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Driver is the store's entry in a state.Registry. Its address is a URL, or a connection string
-// of keywords and values, which has no scheme.
+// Driver returns the store's entry for a state.Registry. The address is a URL or a keyword/value connection string.
 func Driver() state.Driver {
 	return state.Driver{
 		Schemes:      []string{"postgres", "postgresql", ""},

@@ -145,11 +145,11 @@ func (s *Store) BeginPurge(ctx context.Context, partition string, serial int64) 
 	return begun, err
 }
 
-// purgeBatch is how many rows one statement of a purge deletes: none holds locks for long.
+// purgeBatch limits the rows deleted per statement, so that locks are held only briefly.
 const purgeBatch = 1000
 
-// PurgePartition implements state.Partitions. Every statement checks again, under the lock of
-// the partition's row, that it is ended, and marks it so that nobody adopts half a record.
+// PurgePartition implements state.Partitions. Every statement locks the partition's row, checks again that it is ended,
+// and marks it as purging, so that a partly deleted partition cannot be adopted.
 func (s *Store) PurgePartition(ctx context.Context, partition, namespace string) (state.Purged, error) {
 	purged := state.Purged{Resources: map[string]int{}}
 	id, err := parsePartition(partition)
@@ -204,7 +204,7 @@ func (s *Store) PurgePartition(ctx context.Context, partition, namespace string)
 const endedPartition = `select id from partitions where id = $1 and installation = $2 and namespace = $3 and deleted_at is not null and holder = ''
 	and not exists (select from schema_migrations where version > $4) for update`
 
-// unpurgeable says why nothing was purged.
+// unpurgeable returns the error that explains why nothing was purged.
 func (s *Store) unpurgeable(ctx context.Context, what string, id uuid.UUID) error {
 	found, err := s.checkPartition(ctx, id)
 	if err != nil && !errors.Is(err, state.ErrPartitionDeleted) {

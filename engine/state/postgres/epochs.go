@@ -73,8 +73,7 @@ func (s *Store) ClearHolder(ctx context.Context, partition string, fence model.F
 	})
 }
 
-// unclaimable says why a partition gave no epoch or took no claim; nil for a claim
-// that had been made already.
+// unclaimable returns the error that explains why Mint or Claim matched no row, or nil if fence was already claimed.
 func (s *Store) unclaimable(ctx context.Context, what string, id uuid.UUID, fence model.Fence) error {
 	var installation, holder string
 	var epoch, version int64
@@ -105,8 +104,7 @@ func foreign(id uuid.UUID, installation string) error {
 		"partition %s belongs to installation '%s': let that operator manage the Stack, or move the partition explicitly", id, clip(installation)))
 }
 
-// CheckFence is nil while a write with this fence would commit: the probe before a
-// provider call that no write precedes (EX-18). It is one indexed query.
+// CheckFence implements state.Writer (EX-18). It costs one indexed query.
 func (s *Store) CheckFence(ctx context.Context, partition string, fence model.Fence) error {
 	id, err := parsePartition(partition)
 	if err != nil {

@@ -15,9 +15,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// failure turns what an operation met into a StateError. Its text has neither the
-// address nor the user nor the password of the store (ST-10), and the driver's error
-// does not travel along, because its text has them.
+// failure converts err to a StateError that reveals neither the store's address nor its credentials (ST-10). It does
+// not wrap the driver's error, whose text may contain them.
 func failure(what string, err error) error {
 	if err == nil {
 		return nil
@@ -36,7 +35,7 @@ func failure(what string, err error) error {
 	return &model.Error{Kind: model.StateError, Class: model.ClassUnknown, Message: what + ": " + err.Error()}
 }
 
-// unavailable is the cause of an outage; that the operation was cancelled is kept beside it.
+// unavailable returns state.ErrUnavailable, joined with context.Canceled if err is a cancellation.
 func unavailable(err error) error {
 	if errors.Is(err, context.Canceled) {
 		return errors.Join(state.ErrUnavailable, context.Canceled)
@@ -44,8 +43,7 @@ func unavailable(err error) error {
 	return state.ErrUnavailable
 }
 
-// isUnavailable reports whether asking again may help: no connection, no answer, or
-// an SQLSTATE of LS-22.
+// isUnavailable reports whether a retry may help: no connection, no response, or an SQLSTATE listed in LS-22.
 func isUnavailable(err error) bool {
 	var pg *pgconn.PgError
 	var connect *pgconn.ConnectError
@@ -65,8 +63,8 @@ func isUnavailable(err error) bool {
 	}
 }
 
-// transientState reports whether an SQLSTATE passes: connection, resources, shutdown,
-// serialization, deadlock, and time limits of locks and statements.
+// transientState reports whether an SQLSTATE is transient: connection failure, lack of resources, shutdown,
+// serialization failure, deadlock or timeout.
 func transientState(code string) bool {
 	for _, prefix := range []string{"08", "53", "57P0"} {
 		if strings.HasPrefix(code, prefix) {
@@ -81,14 +79,13 @@ func transientState(code string) bool {
 	}
 }
 
-// isUndefinedTable reports whether a table is not there: before a statement does
-// anything, so that it may be repeated.
+// isUndefinedTable reports whether err is about a missing table. The statement then had no effect and may be retried.
 func isUndefinedTable(err error) bool {
 	pg, ok := errors.AsType[*pgconn.PgError](err)
 	return ok && pg.Code == "42P01"
 }
 
-// outage says in a few words what happened, from the kind of the error alone.
+// outage describes err briefly, using only its type and code, never its text.
 func outage(err error) string {
 	var pg *pgconn.PgError
 	var dns *net.DNSError
@@ -113,8 +110,7 @@ func outage(err error) string {
 	}
 }
 
-// refusals are what a server says of a connection that it does not take; its own words may
-// name a user.
+// refusals describes the SQLSTATEs of rejected connections. The server's own message may name a user.
 var refusals = map[string]string{
 	"3D000": "there is no such database, ",
 	"28P01": "user or password are refused, ",
@@ -123,7 +119,7 @@ var refusals = map[string]string{
 	"57P03": "the server is starting or stopping, ",
 }
 
-// fenced is the refusal of a write whose run is not the partition's any more.
+// fenced returns the FencedWriteError for a write with a stale fence.
 func fenced(what, partition, why string) error {
 	return &model.Error{Kind: model.FencedWriteError, Class: model.ClassUnknown,
 		Message: what + ": partition " + partition + ": " + why + "; nothing was written, plan again"}

@@ -9,9 +9,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// foreignParameters are those that a DSN of somebody else may have. The driver opens files
-// for others (passfile, service, servicefile, sslcert, sslkey, sslrootcert); what is not
-// listed is refused, so that one that it learns does not come in unseen.
+// foreignParameters returns the parameters allowed in an untrusted DSN. Others, such as passfile, service, servicefile,
+// sslcert, sslkey and sslrootcert, make the driver open files. An allowlist also rejects parameters that future drivers
+// add.
 func foreignParameters() []string {
 	return []string{
 		"host", "port", "user", "password", "dbname",
@@ -26,9 +26,8 @@ func foreignParameters() []string {
 	}
 }
 
-// checkForeign refuses a DSN that somebody else wrote, in the file of a project, when it may
-// open files. elsewhere says where one's own DSN goes. Nothing is opened for a DSN that is
-// refused, and none is repeated.
+// checkForeign rejects a DSN from a project file if it could make the driver open files. elsewhere tells the user where
+// to put a trusted DSN. No file is opened for a rejected DSN, and the error never includes it.
 func checkForeign(dsn, file, elsewhere string) error {
 	_, err := pgconn.ParseConfigWithOptions(dsn, pgconn.ParseConfigOptions{ConnStringAllowedKeys: foreignParameters()})
 	if err == nil {
@@ -40,10 +39,10 @@ func checkForeign(dsn, file, elsewhere string) error {
 	return stateError(model.ClassUser, nil, "[state] dsn in "+file+" cannot be read, or sets what a project file may not set: correct it, or give the DSN in "+elsewhere)
 }
 
-// refusedFile is the parameter that the driver's error refuses, if it is known to be about
-// files: any other may be a piece of a password.
+// refusedFile returns the parameter that the driver's error rejects, if it is a known file parameter. Any other name
+// may be part of a password, and yields "".
 func refusedFile(text string) string {
-	const before = "connection string key " // the last of them; the DSN comes first
+	const before = "connection string key " // use the last match, because the DSN precedes it
 	at := strings.LastIndex(text, before)
 	if at < 0 {
 		return ""

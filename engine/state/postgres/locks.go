@@ -12,9 +12,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// TakeLock implements state.Locks; it makes the partition. The server's clock says when a
-// lock ended, read again after a wait for the row, and a lock that a Lease stands for
-// never ends here (ST-8a).
+// TakeLock implements state.Locks, creating the partition if needed. Expiry uses the server's clock, which is read
+// again after waiting for the row. A lock backed by a Lease never expires here (ST-8a).
 func (s *Store) TakeLock(ctx context.Context, partition, holder string, ttl time.Duration) (fence model.Fence, err error) {
 	id, err := parsePartition(partition)
 	if err != nil {
@@ -51,7 +50,7 @@ func (s *Store) TakeLock(ctx context.Context, partition, holder string, ttl time
 	return fence, nil
 }
 
-// untakeable says why a lock was not given.
+// untakeable returns the error that explains why TakeLock failed.
 func (s *Store) untakeable(ctx context.Context, what string, id uuid.UUID) error {
 	holds, err := s.holds(ctx, id)
 	if err != nil {
@@ -137,7 +136,7 @@ func (s *Store) BreakLock(ctx context.Context, partition, holder string) (held b
 		if held = tag.RowsAffected() == 1; err != nil || held {
 			return err
 		}
-		if _, err := s.checkPartition(ctx, id); err != nil { // another installation's is not ours to break
+		if _, err := s.checkPartition(ctx, id); err != nil { // never break another installation's lock
 			return err
 		}
 		return s.writable(ctx)

@@ -27,8 +27,7 @@ const supportedVersion = 12
 // readableVersion is the oldest schema whose state and locks are read without migrating it.
 const readableVersion = 7
 
-// migrationTimeout bounds all migrations of one start, the wait for another process
-// that is at it included.
+// migrationTimeout limits all migrations together, including the wait for another migrating process.
 const migrationTimeout = 10 * time.Minute
 
 // supported refuses a schema that a newer release made (ST-16).
@@ -40,9 +39,8 @@ func supported(version int64) error {
 		"the state store has schema version %d and this release writes up to %d: run the release that migrated it", version, supportedVersion))
 }
 
-// ensureSchema brings the tables up to date, once per process, and again when they are
-// gone. It costs nothing after that: a schema that became newer meanwhile is refused by
-// the writes.
+// ensureSchema migrates the schema once per process, and again if the tables disappear. Later calls are free, because
+// each write checks for a newer schema itself.
 func (s *Store) ensureSchema(ctx context.Context) error {
 	if s.migrated.Load() {
 		return nil
@@ -73,7 +71,7 @@ func (s *Store) ensureSchema(ctx context.Context) error {
 			"the operator's schema has version %d and this release writes %d: use the command line of the operator's release", version, supportedVersion))
 	}
 	if version < supportedVersion {
-		// Not bound to the operation that happened to come first.
+		// Do not inherit the deadline of whichever operation came first.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), migrationTimeout)
 		defer cancel()
 		if err := s.migrateTo(ctx, supportedVersion); err != nil {
@@ -84,7 +82,7 @@ func (s *Store) ensureSchema(ctx context.Context) error {
 	return nil
 }
 
-// schemaVersion is 0 before the first migration. It needs no right to create tables.
+// schemaVersion returns the schema version, or 0 before the first migration. It needs no privilege to create tables.
 func (s *Store) schemaVersion(ctx context.Context) (version int64, err error) {
 	present, err := s.present(ctx)
 	if err != nil || !present {
@@ -94,17 +92,15 @@ func (s *Store) schemaVersion(ctx context.Context) (version int64, err error) {
 	return version, err
 }
 
-// schemaIdentifier is the schema's name as SQL takes it.
+// schemaIdentifier returns the schema name as a quoted SQL identifier.
 func (s *Store) schemaIdentifier() string { return pgx.Identifier{s.options.Schema}.Sanitize() }
 
-// migrateTo applies what is missing, each migration in a transaction of its own, all
-// of them under one advisory lock of a transaction that stays open meanwhile. Whoever
-// waited for the lock finds nothing left to do, or a newer schema.
+// migrateTo applies the missing migrations, each in its own transaction. A separate transaction holds an advisory lock
+// throughout, so a process that waited for the lock finds the schema up to date, or newer.
 func (s *Store) migrateTo(ctx context.Context, target int64) (err error) {
 	config := s.pool.Config().ConnConfig.Copy()
 	config.Tracer = nil
-	// Without the limits of a session: the lock's transaction is idle, and ctx bounds
-	// the wait.
+	// Omit the session timeouts: the lock's transaction stays idle, and ctx limits the wait.
 	db := stdlib.OpenDB(*config, stdlib.OptionAfterConnect(session(s.options.Schema, nil)))
 	defer db.Close()
 
@@ -129,8 +125,8 @@ func (s *Store) migrateTo(ctx context.Context, target int64) (err error) {
 	return applyMigrations(ctx, db, target)
 }
 
-// ensureNamespace makes the schema, asking first: creating one needs a right that
-// using one does not.
+// ensureNamespace creates the Postgres schema if it is missing. It checks first, because CREATE SCHEMA needs a
+// privilege that using one does not.
 func (s *Store) ensureNamespace(ctx context.Context, db *sql.DB) error {
 	schema := s.schemaIdentifier()
 	var present bool
@@ -161,8 +157,7 @@ func applyMigrations(ctx context.Context, db *sql.DB, target int64) error {
 	return err
 }
 
-// versionTable is the record of migrations in the form of ST-16. A version that is
-// there was applied.
+// versionTable defines the migration table of ST-16 for goose. A row means that its version was applied.
 type versionTable struct{}
 
 var _ dialect.QuerierExtender = versionTable{}

@@ -15,9 +15,9 @@ import (
 )
 
 var (
-	// errOlderForm says that the schema is to be read as legacy, not as ours.
+	// errOlderForm means that the database has the legacy schema.
 	errOlderForm = errors.New("the schema has the older form")
-	// errConverted says that the schema has our form now, whoever converted it.
+	// errConverted means that this or another process has converted the legacy schema.
 	errConverted = errors.New("the schema was converted")
 )
 
@@ -29,7 +29,7 @@ func newForm(o Options) legacy.Form {
 	}
 }
 
-// refuseOlder is errOlderForm where the schema has no version and the older tables.
+// refuseOlder returns errOlderForm if an unversioned schema contains the legacy tables.
 func (s *Store) refuseOlder(ctx context.Context) error {
 	return s.inTx(ctx, pgx.TxOptions{AccessMode: pgx.ReadOnly}, func(tx pgx.Tx) error {
 		older, err := s.form.Present(ctx, conn{tx})
@@ -40,13 +40,13 @@ func (s *Store) refuseOlder(ctx context.Context) error {
 	})
 }
 
-// readOlder runs body in one read transaction of a schema of the older form.
+// readOlder runs body in a read transaction on the legacy schema.
 func (s *Store) readOlder(ctx context.Context, body func(c conn) error) error {
 	return s.older(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}, body)
 }
 
-// writeOlder runs body in one write transaction of such a schema. It may write the lock
-// only.
+// writeOlder runs body in a write transaction on the legacy schema. Except for the conversion, only the lock may be
+// written.
 func (s *Store) writeOlder(ctx context.Context, body func(c conn) error) error {
 	return s.older(ctx, pgx.TxOptions{}, body)
 }
@@ -63,13 +63,13 @@ func (s *Store) older(ctx context.Context, o pgx.TxOptions, body func(c conn) er
 		return body(conn{tx})
 	})
 	if pg, ok := errors.AsType[*pgconn.PgError](err); ok && (pg.Code == "42P01" || pg.Code == "42703") {
-		return errConverted // while we looked
+		return errConverted // converted concurrently
 	}
 	return err
 }
 
-// convert gives the schema our form, after a backup, for the run of this fence, which goes
-// on under the same epoch (ST-23). It ends with errConverted.
+// convert backs up and converts the legacy schema. The run that holds fence continues under the same epoch (ST-23). On
+// success it returns errConverted.
 func (s *Store) convert(ctx context.Context, what, partition string, fence model.Fence) error {
 	if partition != state.CommandLinePartition || s.options.Backup == nil {
 		return stateError(model.ClassUser, nil, what+": the schema holds a state in the form of an older release, and is only read here: a locked run of the command line converts it")
@@ -85,7 +85,7 @@ func (s *Store) convert(ctx context.Context, what, partition string, fence model
 		return stateError(model.ClassUser, err, what+": the schema has the form of an older release and was not converted, because it could not be backed up: "+err.Error())
 	}
 	err := s.writeOlder(ctx, func(c conn) error {
-		// Whoever else has the tables open finishes first, and then finds ours.
+		// Wait for other transactions on these tables; later ones see the new schema.
 		if _, err := c.Exec(ctx, "lock table nodes, meta, locks in access exclusive mode"); err != nil {
 			return err
 		}
@@ -115,7 +115,7 @@ func (s *Store) stillHeld(ctx context.Context, c conn, what, partition string, f
 	return s.form.Load(ctx, c, partition)
 }
 
-// rebuild replaces the tables by ours with the same content and lock.
+// rebuild replaces the legacy tables with current ones, preserving content and lock.
 func (s *Store) rebuild(ctx context.Context, c conn, partition string, fence model.Fence, content *state.Snapshot) error {
 	holds, err := s.form.Listed(ctx, c)
 	if err != nil {
@@ -172,7 +172,7 @@ func createTables(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
-// conn is a transaction as package legacy takes it.
+// conn adapts a transaction to legacy.Conn.
 type conn struct{ tx pgx.Tx }
 
 func (c conn) Query(ctx context.Context, query string, each func(scan func(...any) error) error, args ...any) error {

@@ -26,7 +26,7 @@ func (s *Store) Bind(ctx context.Context, owner state.Owner, preferred string) (
 	return p, readopted, err
 }
 
-// bind decides under an advisory lock of the name, since there may be no row to lock yet.
+// bind runs under an advisory lock on the name, since there may be no row to lock yet.
 func (s *Store) bind(ctx context.Context, tx pgx.Tx, owner state.Owner, preferred string) (p *state.Partition, readopted bool, err error) {
 	var version int64
 	if err := tx.QueryRow(asQuery(ctx), "select (select max(version) from schema_migrations) from pg_advisory_xact_lock(hashtextextended($1, 0))",
@@ -56,7 +56,7 @@ func (s *Store) bind(ctx context.Context, tx pgx.Tx, owner state.Owner, preferre
 
 const (
 	selectByOwner = "select " + partitionColumns + " from partitions p where p.owner_uid = $1"
-	// The row lock orders an adoption and a purge: the second one finds its condition false.
+	// The row lock serializes adoption and purge; the loser's condition no longer matches.
 	adoptOrphan = `update partitions p set owner_uid = $4, deleted_at = null, ended_by = '', serial = serial + 1
 		where id = (select id from partitions where installation = $1 and namespace = $2 and name = $3 and ended_by = 'orphaned'
 		  order by deleted_at desc, id limit 1 for update)
@@ -100,7 +100,8 @@ func (s *Store) PartitionOf(ctx context.Context, uid string) (p *state.Partition
 	return p, err
 }
 
-// ownPartition reads a row of partitionColumns, which must be of this installation; nil without one.
+// ownPartition scans a row of partitionColumns, and returns nil if there is none. A partition of another installation
+// is an error.
 func (s *Store) ownPartition(row pgx.Row) (*state.Partition, error) {
 	p := &state.Partition{}
 	switch err := row.Scan(partitionFields(p)...); {
@@ -114,7 +115,7 @@ func (s *Store) ownPartition(row pgx.Row) (*state.Partition, error) {
 	return p, nil
 }
 
-// Heartbeat implements state.Owners. The time is the server's, as is the one it is compared with.
+// Heartbeat implements state.Owners. Heartbeats are both written and compared using the server's clock.
 func (s *Store) Heartbeat(ctx context.Context, validFor time.Duration) error {
 	return s.do(ctx, "record the installation's heartbeat", again(func(ctx context.Context) error {
 		tag, err := s.pool.Exec(ctx, `insert into heartbeats (installation, seen_at, valid_for)

@@ -66,8 +66,7 @@ func (s *Store) DeletePartition(ctx context.Context, partition string, serial in
 		return false, err
 	}
 	err = s.do(ctx, "delete partition "+partition, func(ctx context.Context) error {
-		// The serial stands in the row that a write locks, so it is compared again
-		// after the wait for one.
+		// Commits lock this row, so Postgres compares the serial again after waiting for one.
 		_, err := s.pool.Exec(asWrite(ctx), `
 			with ended as (
 			  update partitions set deleted_at = now(), epoch_minted = epoch_minted + 1, epoch = epoch_minted + 1, holder = '', serial = serial + 1, ended_by = $5
@@ -100,7 +99,7 @@ func (s *Store) ClaimStackNames(ctx context.Context, partition, namespace string
 	if err != nil {
 		return err
 	}
-	names = slices.Compact(slices.Sorted(slices.Values(names))) // one order for all: no deadlock
+	names = slices.Compact(slices.Sorted(slices.Values(names))) // a fixed order avoids deadlocks
 	return s.do(ctx, "claim the stack names of partition "+partition, func(ctx context.Context) error {
 		owned, err := s.ownedNames(ctx, id, namespace)
 		if err != nil || slices.Equal(owned, names) {
@@ -125,8 +124,7 @@ func (s *Store) ClaimStackNames(ctx context.Context, partition, namespace string
 	})
 }
 
-// ownedNames are the names that the partition owns, in a schema that this release may
-// write.
+// ownedNames returns the stack names that the partition owns. It fails if the schema is too new to write.
 func (s *Store) ownedNames(ctx context.Context, id uuid.UUID, namespace string) (names []string, err error) {
 	var version int64
 	err = s.pool.QueryRow(asQuery(ctx), `select (select coalesce(max(version), 0) from schema_migrations), array(
@@ -138,8 +136,8 @@ func (s *Store) ownedNames(ctx context.Context, id uuid.UUID, namespace string) 
 	return names, supported(version)
 }
 
-// refuseTaken looks at the claimed names within the transaction that claimed them, and
-// at whether it could claim at all.
+// refuseTaken fails if another partition owns one of the names, or if the schema is too new to write. It runs in the
+// claiming transaction.
 func (s *Store) refuseTaken(ctx context.Context, tx pgx.Tx, id uuid.UUID, namespace string, names []string) error {
 	var version int64
 	var taken, owner *string

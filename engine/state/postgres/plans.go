@@ -50,8 +50,7 @@ func (p planRecords) Propose(ctx context.Context, partition string, proposed *st
 	return record, err
 }
 
-// propose decides under the lock of the partition's row, so that two proposals, or a
-// proposal and the start of a run, come one after the other.
+// propose locks the partition's row, which serializes it with other proposals and with the start of a run.
 func propose(ctx context.Context, tx pgx.Tx, id uuid.UUID, proposed *state.PlanRecord) (*state.PlanRecord, error) {
 	var live model.Fence
 	var version int64
@@ -100,8 +99,7 @@ func propose(ctx context.Context, tx pgx.Tx, id uuid.UUID, proposed *state.PlanR
 // keptPlans is how many superseded plans of a partition stay as history.
 const keptPlans = 20
 
-// supersede makes a plan history: what it was about stays, what it would do goes, and
-// so does the history that is too old.
+// supersede marks a plan as superseded, drops its body and text, and prunes the history to keptPlans records.
 func supersede(ctx context.Context, tx pgx.Tx, id uuid.UUID, planID string) error {
 	if _, err := tx.Exec(asWrite(ctx), "update plans set status = $2, body = null, plan_text = '', updated_at = now() where plan_id = $1", planID, state.PlanSuperseded); err != nil {
 		return err
@@ -111,7 +109,7 @@ func supersede(ctx context.Context, tx pgx.Tx, id uuid.UUID, planID string) erro
 	return err
 }
 
-// admit is nil when the proposal may replace or refresh what is recorded (AP-6, O-2).
+// admit returns nil if the proposal may replace or refresh the current record (AP-6, O-2).
 func admit(current, proposed *state.PlanRecord, live model.Fence) error {
 	seen := int64(0)
 	if current != nil {
@@ -128,8 +126,8 @@ func admit(current, proposed *state.PlanRecord, live model.Fence) error {
 	}
 }
 
-// keeps reports whether the proposal says the same as what is recorded, so that the
-// record, and an approval of it, stands.
+// keeps reports whether the proposal is equivalent to the current record, so that the record and its approval stay
+// valid.
 func keeps(current, proposed *state.PlanRecord) bool {
 	if current == nil || current.Status != proposed.Status || current.ChangesetDigest != proposed.ChangesetDigest {
 		return false

@@ -10,7 +10,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Serial is one indexed query; 0 for a partition that was never written.
+// Serial implements state.Reader with one indexed query. It returns 0 for a partition that was never written.
 func (s *Store) Serial(ctx context.Context, partition string) (serial int64, err error) {
 	id, err := parsePartition(partition)
 	if err != nil {
@@ -33,8 +33,8 @@ func (s *Store) Serial(ctx context.Context, partition string) (serial int64, err
 	return serial, err
 }
 
-// Load reads the partition in one read-only snapshot of the database, so that serial,
-// rows, pending destroys and outputs are of one moment.
+// Load reads the partition in one read-only transaction, so that serial, rows, pending destroys and outputs are
+// consistent.
 func (s *Store) Load(ctx context.Context, partition string) (snapshot *state.Snapshot, err error) {
 	id, err := parsePartition(partition)
 	if err != nil {
@@ -81,8 +81,7 @@ func loadHeader(rows pgx.Rows, into *state.Snapshot) error {
 	return rows.Err()
 }
 
-// rowsQuery asks for the columns as they are: to make JSON of whole rows, and to read it,
-// was most of what a load took.
+// rowsQuery selects individual columns, because converting whole rows to JSON and back would dominate the load time.
 //
 // A schema of readableVersion lacks some columns. Their names then resolve to those of defaults.
 const rowsQuery = `select n.* from (select ''::text as account, ''::text as region, false as was_confirmed) defaults, lateral (
@@ -120,10 +119,10 @@ func loadRows(rows pgx.Rows, into *state.Snapshot, meter *state.LoadMeter) error
 	return rows.Err()
 }
 
-// text takes a column over; of what many rows say alike one copy is kept.
+// text scans a column into a string, optionally interning it.
 type text struct {
 	into   *string
-	shared words // nil = each row has its own
+	shared words // nil = do not intern
 }
 
 // ScanBytes implements pgtype.BytesScanner.
@@ -141,10 +140,10 @@ func (t text) ScanBytes(v []byte) error {
 	return nil
 }
 
-// words are texts by themselves.
+// words is a table of interned strings.
 type words map[string]string
 
-// document lends a column until the next row is read.
+// document scans a column without copying. The bytes are valid until the next row is read.
 type document struct{ into *[]byte }
 
 // ScanBytes implements pgtype.BytesScanner.

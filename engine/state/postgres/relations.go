@@ -6,18 +6,17 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// A project file may name a database of somebody else. What stands in for a table of ours,
-// a view or a foreign table, runs what its author likes when it is read, and so does a rule
-// on one; none of them is read. What still takes long is ended by session's limit.
+// A project file may point to an untrusted database. A view or foreign table in place of one of our tables, or a rule
+// on one, runs arbitrary code when it is queried, so these are rejected. The session's timeout stops any other slow
+// query.
 
-// ourRelations are the tables of this form and of the older one.
+// ourRelations lists the tables of the current and the legacy schema.
 var ourRelations = []string{
 	"schema_migrations", "partitions", "nodes", "pending_destroys", "outputs", "stack_names", "plans", "sealing_keys", "heartbeats",
 	"runs", "run_events", "meta", "locks",
 }
 
-// relationsQuery tells whether the tables were made, and of the first of them that is no
-// table what it is.
+// relationsQuery returns whether the tables exist, and a description of the first relation that is not a plain table.
 const relationsQuery = `select coalesce(bool_or(c.relname = 'schema_migrations'), false),
 	coalesce(min(case c.relkind when 'v' then 'a view' when 'm' then 'a materialized view' when 'f' then 'a foreign table' when 'r' then 'a table with rules'
 		when 'p' then 'a table with rules' else 'another thing' end || ', ' || c.relname::text)
@@ -25,8 +24,8 @@ const relationsQuery = `select coalesce(bool_or(c.relname = 'schema_migrations')
 	from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid = c.relnamespace
 	where n.nspname = $1 and c.relname = any($2)`
 
-// present reports whether the tables are there, and refuses what is no table. It is asked
-// before anything of the schema is read.
+// present reports whether the tables exist, and fails if one is not a plain table. It must be called before anything is
+// read from the schema.
 func (s *Store) present(ctx context.Context) (present bool, err error) {
 	var foreign string
 	if err := s.pool.QueryRow(ctx, relationsQuery, s.options.Schema, ourRelations).Scan(&present, &foreign); err != nil {

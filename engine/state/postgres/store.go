@@ -38,36 +38,34 @@ type Options struct {
 	Timeout time.Duration
 	// MaxConns bounds the pool; 0 = what the DSN or the driver says.
 	MaxConns int32
-	// Observe is told the kind of every statement that reads or writes state, before
-	// it is sent; may be nil; must not block.
+	// Observe is called with the kind of every statement that reads or writes state, before it is sent. It may be nil
+	// and must not block.
 	Observe func(kind string)
-	// LockSkewMargin is how long a lock that TakeLock gave is kept from others after its
-	// end (ST-8a).
+	// LockSkewMargin is how long after its expiry a lock from TakeLock still cannot be taken over (ST-8a).
 	LockSkewMargin time.Duration
 	// NoMigration is that of state.Settings.
 	NoMigration bool
 
-	// Backup keeps what a schema of the older form holds, before the first locked write
-	// converts it; an error leaves the schema as it is. nil = such a schema is only read.
+	// Backup saves the content of a legacy schema before the first locked write converts it. An error aborts the
+	// conversion. If it is nil, a legacy schema is read-only.
 	Backup func(ctx context.Context, s *state.Snapshot) error
-	// Imported makes ours what release 0.3 recorded; see legacy.Form.
+	// Imported converts the secrets of release 0.3; see legacy.Form.
 	Imported func(ctx context.Context, s *state.Snapshot) error
 }
 
-// DefaultLockSkewMargin is the margin of a command line.
+// DefaultLockSkewMargin is the command line's default LockSkewMargin.
 const DefaultLockSkewMargin = 30 * time.Second
 
-// Store implements state.Backend and state.OperatorStore. It is safe for
-// concurrent use, connects when it is first asked, and recovers by itself from an
-// outage: an operation fails with state.ErrUnavailable meanwhile.
+// Store implements state.Backend and state.OperatorStore. It is safe for concurrent use, connects on first use and
+// reconnects after an outage, during which operations fail with state.ErrUnavailable.
 type Store struct {
 	pool    *pgxpool.Pool
 	options Options
 	form    legacy.Form
 	group   *group.Writer
 
-	migrated  atomic.Bool   // the tables are there, as far as is known
-	migrating chan struct{} // holds one token while somebody looks after the tables
+	migrated  atomic.Bool   // the schema was up to date when last checked
+	migrating chan struct{} // semaphore held while checking or migrating the schema
 }
 
 var (
@@ -75,8 +73,7 @@ var (
 	_ state.OperatorStore = (*Store)(nil)
 )
 
-// Open checks the DSN and returns a store; it does not connect. The error of a DSN
-// that cannot be read does not repeat it.
+// Open validates the DSN and returns a store without connecting. Its errors never include the DSN.
 func Open(ctx context.Context, dsn string, o Options) (*Store, error) {
 	if o.Schema == "" {
 		o.Schema = DefaultSchema
@@ -112,8 +109,8 @@ func Open(ctx context.Context, dsn string, o Options) (*Store, error) {
 	return s, nil
 }
 
-// configureConnection sets what is sent when a connection starts: no more than a pooler
-// in between takes, which refuses parameters that it does not track.
+// configureConnection sets the startup parameters. They are minimal because connection poolers reject parameters that
+// they do not track.
 func configureConnection(c *pgx.ConnConfig) {
 	if c.ConnectTimeout == 0 {
 		c.ConnectTimeout = 10 * time.Second
@@ -129,12 +126,11 @@ var sessionLimits = map[string]string{
 	"idle_in_transaction_session_timeout": "10s",
 }
 
-// statementGrace is how long the server goes on with a statement after the operation ran out
-// of time, which is told before: nobody waits for it then.
+// statementGrace is added to the operation timeout to get the server's statement timeout, so that the client times out
+// first and the server then stops the abandoned statement.
 const statementGrace = 5 * time.Second
 
-// session sets up a connection once it stands: where the tables are, when the server
-// takes a silent client for gone, and further settings.
+// session returns the hook that configures a new connection: search path, TCP keepalives and the settings in further.
 func session(schema string, further map[string]string) func(context.Context, *pgx.Conn) error {
 	settings := map[string]string{
 		"search_path":             pgx.Identifier{schema}.Sanitize(),
@@ -142,8 +138,7 @@ func session(schema string, further map[string]string) func(context.Context, *pg
 		"tcp_keepalives_interval": "5",
 		"tcp_keepalives_count":    "3",
 		"tcp_user_timeout":        "20s",
-		// Every statement goes by a key, whatever its parameters: planning them anew costs
-		// more than they do.
+		// Every statement looks up by key whatever its parameters, so replanning would cost more than executing.
 		"plan_cache_mode": "force_generic_plan",
 	}
 	maps.Copy(settings, further)
@@ -169,7 +164,7 @@ func (s *Store) Check(ctx context.Context) error {
 	return s.do(ctx, "check the state store", s.writable)
 }
 
-// writable is nil while this release may write the schema (ST-16).
+// writable returns nil if this release may write the schema (ST-16).
 func (s *Store) writable(ctx context.Context) error {
 	var version int64
 	if err := s.pool.QueryRow(asQuery(ctx), "select coalesce(max(version), 0) from schema_migrations").Scan(&version); err != nil {
@@ -178,15 +173,15 @@ func (s *Store) writable(ctx context.Context) error {
 	return supported(version)
 }
 
-// do runs one operation within the timeout, the tables being there, and turns what
-// went wrong into a StateError that says which operation it was.
+// do ensures the schema and runs operation within the timeout. It converts a failure to a StateError prefixed with
+// what.
 func (s *Store) do(ctx context.Context, what string, operation func(context.Context) error) error {
 	return s.doEither(ctx, what, operation, func(context.Context) error {
 		return stateError(model.ClassUser, nil, what+": the schema holds a state in the form of an older release: convert it with a locked run of the command line, or use another schema")
 	})
 }
 
-// doEither is do for what a schema of the older form has an answer to as well.
+// doEither is like do, but calls older instead of ours if the database has the legacy schema.
 func (s *Store) doEither(ctx context.Context, what string, ours, older func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, s.options.Timeout)
 	defer cancel()
@@ -199,9 +194,9 @@ func (s *Store) doEither(ctx context.Context, what string, ours, older func(cont
 	return failure(what, err)
 }
 
-// readEither is doEither for what finds nothing in a schema that nobody has written yet. It
-// makes no tables and migrates none that it can read: a plan writes nothing, its user may have
-// no right to, and a migration would lock out whoever still runs the release before.
+// readEither is like doEither for reads, and does nothing if there are no tables. It neither creates tables nor
+// migrates a readable schema: a plan must not write, its user may lack the privilege, and a migration would lock out
+// users of the previous release.
 func (s *Store) readEither(ctx context.Context, what string, ours, older func(context.Context) error) error {
 	if !s.migrated.Load() {
 		ctx, cancel := context.WithTimeout(ctx, s.options.Timeout)
@@ -219,7 +214,7 @@ func (s *Store) readEither(ctx context.Context, what string, ours, older func(co
 	return s.doEither(ctx, what, ours, older)
 }
 
-// foundVersion is 0 for a schema without tables; one of the older form gives errOlderForm.
+// foundVersion returns the schema version, 0 if there are no tables, or errOlderForm for the legacy schema.
 func (s *Store) foundVersion(ctx context.Context) (version int64, err error) {
 	err = again(func(ctx context.Context) (err error) {
 		if version, err = s.schemaVersion(ctx); err != nil || version > 0 {
@@ -230,15 +225,14 @@ func (s *Store) foundVersion(ctx context.Context) (version int64, err error) {
 	return version, err
 }
 
-// attempt sees to the tables and runs an operation of ours.
+// attempt ensures the schema and runs operation.
 func (s *Store) attempt(ctx context.Context, operation func(context.Context) error) error {
 	if err := s.ensureSchema(ctx); err != nil {
 		return err
 	}
 	err := operation(ctx)
 	if isUndefinedTable(err) {
-		// The schema was dropped under us. Nothing was done, so it is made again and
-		// the operation repeated, once.
+		// The schema was dropped concurrently and the operation had no effect. Recreate it and retry once.
 		s.migrated.Store(false)
 		if err := s.ensureSchema(ctx); err != nil {
 			return err
@@ -248,8 +242,7 @@ func (s *Store) attempt(ctx context.Context, operation func(context.Context) err
 	return err
 }
 
-// read is do for what may simply be asked again: a connection that the server closed
-// since it was last used is replaced once.
+// read is like do for idempotent operations. It retries once, in case the server has closed a pooled connection.
 func (s *Store) read(ctx context.Context, what string, operation func(context.Context) error) error {
 	return s.do(ctx, what, again(operation))
 }
@@ -292,8 +285,8 @@ func asWrite(ctx context.Context) context.Context {
 	return context.WithValue(ctx, observeKey{}, state.ObserveWrite)
 }
 
-// observer counts statements where they leave the process. Only what an operation
-// marked is counted: not the schema check, not the frame of a transaction.
+// observer is a pgx tracer that counts the statements marked by asQuery or asWrite. Schema checks, BEGIN and COMMIT are
+// not counted.
 type observer func(kind string)
 
 func (o observer) observe(ctx context.Context) {
@@ -320,7 +313,7 @@ func (o observer) TraceBatchQuery(context.Context, *pgx.Conn, pgx.TraceBatchQuer
 
 func (o observer) TraceBatchEnd(context.Context, *pgx.Conn, pgx.TraceBatchEndData) {}
 
-// inTx runs body in a transaction of the given kind; the frame is not counted.
+// inTx runs body in a transaction with the given options.
 func (s *Store) inTx(ctx context.Context, o pgx.TxOptions, body func(pgx.Tx) error) error {
 	return pgx.BeginTxFunc(ctx, s.pool, o, body)
 }

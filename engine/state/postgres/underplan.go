@@ -56,11 +56,10 @@ func (u underPlan) CheckFence(ctx context.Context, partition string, fence model
 	})
 }
 
-// runningPlan names a record and what its body must be; nil names none.
+// runningPlan identifies a plan record and its expected hash. Nil means that no plan is required.
 type runningPlan struct{ id, hash string }
 
-// arguments are the last two of a statement that asks for the plan. An id that is none
-// matches no plan.
+// arguments returns the last two parameters of a statement that checks the plan. An invalid id matches no plan.
 func (p *runningPlan) arguments() []any {
 	if p == nil {
 		return []any{nil, nil}
@@ -72,7 +71,7 @@ func (p *runningPlan) arguments() []any {
 	return []any{id, p.hash}
 }
 
-// refusal is why a statement that asks for the plan let nothing through.
+// refusal converts err to a PlanDriftError if the fence was current, because the plan check must then have failed.
 func (p *runningPlan) refusal(err error) error {
 	if p == nil || !errors.Is(err, errFenceHolds) {
 		return err

@@ -9,7 +9,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Checks says how the file is, every row of it whatever the others say (RF-27).
+// Checks runs the health checks of the file and returns a result for each, even if some fail (RF-27).
 func (s *Store) Checks(ctx context.Context) []state.Check {
 	file := state.Check{Name: "state file", Status: state.CheckOK, Detail: s.options.Path}
 	sharing := state.Check{Name: "sharing", Status: state.CheckOK, Detail: "for processes of this machine; a remote backend serves several machines"}

@@ -12,8 +12,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Commit implements state.Writer. Writes of one run that come together share a
-// transaction and move the serial once.
+// Commit implements state.Writer. Concurrent writes of one run share a transaction and increment the serial once.
 func (s *Store) Commit(ctx context.Context, partition string, fence model.Fence, batch state.Batch) error {
 	return s.group.Commit(ctx, partition, fence, batch)
 }
@@ -81,7 +80,7 @@ func (s *Store) CheckFence(ctx context.Context, partition string, fence model.Fe
 	return err
 }
 
-// refusal is nil while the fence is the partition's, else it says why it is not.
+// refusal returns nil if fence is current, and otherwise the error that explains why not.
 func (s *Store) refusal(ctx context.Context, tx *sql.Tx, partition string, fence model.Fence) error {
 	var current model.Fence
 	err := tx.QueryRowContext(ctx, "select epoch, holder from partitions where id = $1 and deleted_at is null", partition).Scan(&current.Epoch, &current.Holder)
@@ -105,7 +104,7 @@ func changed(result sql.Result, err error) (bool, error) {
 	return n > 0, err
 }
 
-// put does what the batch says. Keys that are both removed and put are put.
+// put applies the batch. A key that is both removed and put is put.
 func (s *Store) put(ctx context.Context, e *execution, partition string, epoch int64, b state.Batch) error {
 	if b.InstallationID != "" {
 		if err := writeInstallationID(ctx, e.tx, partition, b.InstallationID); err != nil {
@@ -145,7 +144,7 @@ func (s *Store) put(ctx context.Context, e *execution, partition string, epoch i
 	return e.err
 }
 
-// updatedAt is the time of a row to the microsecond, as the shared store keeps it.
+// updatedAt returns the row's timestamp rounded to microseconds, the precision of the Postgres store.
 func (s *Store) updatedAt(r *state.Row) string {
 	at := r.UpdatedAt
 	if at.IsZero() {

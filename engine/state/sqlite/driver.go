@@ -6,7 +6,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Driver is the store's entry in a state.Registry. Its address is the path of the file.
+// Driver returns the store's entry for a state.Registry. The address is the path of the file.
 func Driver() state.Driver {
 	return state.Driver{
 		Schemes: []string{"local"},

@@ -12,7 +12,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// failure turns what an operation met into a StateError that says which operation it was.
+// failure converts err to a StateError prefixed with what.
 func failure(what string, err error) error {
 	if err == nil {
 		return nil
@@ -31,7 +31,7 @@ func failure(what string, err error) error {
 	if !ok {
 		return &model.Error{Kind: model.StateError, Class: model.ClassUser, Cause: err, Message: what + ": " + err.Error()}
 	}
-	switch e.Code() & 0xff { // the rest of the code says where it happened
+	switch e.Code() & 0xff { // the primary result code
 	case sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED, sqlite3.SQLITE_INTERRUPT:
 		return stateError(model.ClassTransient, state.ErrUnavailable, what+": another process has been writing the file for too long; see what it does, and try again")
 	case sqlite3.SQLITE_FULL:
@@ -47,7 +47,7 @@ func failure(what string, err error) error {
 	}
 }
 
-// isBusy reports whether another process was in the way.
+// isBusy reports whether err means that another process has the database locked.
 func isBusy(err error) bool {
 	e, ok := errors.AsType[*sqlite.Error](err)
 	if !ok {
@@ -57,7 +57,7 @@ func isBusy(err error) bool {
 	return code == sqlite3.SQLITE_BUSY || code == sqlite3.SQLITE_LOCKED
 }
 
-// fenced is the refusal of a write whose run is not the partition's any more.
+// fenced returns the FencedWriteError for a write with a stale fence.
 func fenced(partition, why string) error {
 	return model.Errorf(model.FencedWriteError, model.ClassUnknown, "partition %.80s: %s; nothing was written, plan again", partition, why)
 }

@@ -14,7 +14,7 @@ import (
 type record struct {
 	current model.Fence
 	minted  int64
-	ends    sql.NullInt64 // microseconds since 1970; null = it does not end by itself
+	ends    sql.NullInt64 // expiry in Unix microseconds; null = never
 }
 
 func (r record) hold(now time.Time) state.Hold {
@@ -30,8 +30,8 @@ func readLock(ctx context.Context, tx *sql.Tx, partition string) (r record, foun
 	return r, err == nil, err
 }
 
-// TakeLock implements state.Locks; it makes the partition. All processes share one clock,
-// so that a lock may be taken over when it ended (ST-8a).
+// TakeLock implements state.Locks, creating the partition if needed. All processes share one clock, so a lock may be
+// taken over as soon as it expires (ST-8a).
 func (s *Store) TakeLock(ctx context.Context, partition, holder string, ttl time.Duration) (fence model.Fence, err error) {
 	if holder == "" {
 		return fence, model.Errorf(model.LockError, model.ClassUnknown, "lock partition %.80s: a lock needs a holder", partition)

@@ -30,7 +30,7 @@ func supported(version int64) error {
 		"the state file has schema version %d and this release knows up to %d: use the release that migrated it", version, supportedVersion))
 }
 
-// schemaVersion is 0 in a file that no release with versions has written.
+// schemaVersion returns the schema version, or 0 for an empty or legacy file.
 func schemaVersion(ctx context.Context, tx *sql.Tx) (version int64, err error) {
 	var present bool
 	if err := tx.QueryRowContext(ctx, "select exists (select 1 from sqlite_master where type = 'table' and name = 'schema_migrations')").Scan(&present); err != nil || !present {
@@ -40,8 +40,7 @@ func schemaVersion(ctx context.Context, tx *sql.Tx) (version int64, err error) {
 	return version, err
 }
 
-// migrate brings the tables forward, all steps in the transaction of the write that
-// needs them.
+// migrate applies all missing migrations in the transaction of the write that needs them.
 func migrate(ctx context.Context, tx *sql.Tx, from int64, now time.Time) error {
 	if err := supported(from); err != nil || from == supportedVersion {
 		return err

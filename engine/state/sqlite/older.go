@@ -11,7 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state/legacy"
 )
 
-// errConverted says that the file has our form now, whoever converted it.
+// errConverted means that this or another process has converted the legacy file.
 var errConverted = errors.New("the file was converted")
 
 func newForm(o Options) legacy.Form {
@@ -22,13 +22,13 @@ func newForm(o Options) legacy.Form {
 	}
 }
 
-// readOlder runs body in one read transaction of a file of the older form.
+// readOlder runs body in a read transaction on a legacy file.
 func (s *Store) readOlder(ctx context.Context, body func(ctx context.Context, c conn) error) error {
 	return s.older(ctx, &sql.TxOptions{ReadOnly: true}, body)
 }
 
-// writeOlder runs body in one write transaction of a file of the older form. It may write
-// the lock only.
+// writeOlder runs body in a write transaction on a legacy file. Except for the conversion, only the lock may be
+// written.
 func (s *Store) writeOlder(ctx context.Context, body func(ctx context.Context, c conn) error) error {
 	return s.older(ctx, nil, body)
 }
@@ -50,8 +50,8 @@ func (s *Store) older(ctx context.Context, o *sql.TxOptions, body func(ctx conte
 	})
 }
 
-// convert gives the file our form, after a backup, for the run of this fence, which goes
-// on under the same epoch (ST-23). It ends with errConverted.
+// convert backs up and converts a legacy file. The run that holds fence continues under the same epoch (ST-23). On
+// success it returns errConverted.
 func (s *Store) convert(ctx context.Context, partition string, fence model.Fence) error {
 	if partition != state.CommandLinePartition {
 		return stateError(model.ClassUser, nil, "the state file has the form of an older release, which holds one state only: convert it with a locked run of the command line")
@@ -96,7 +96,7 @@ func (s *Store) stillHeld(ctx context.Context, c conn, partition string, fence m
 	return s.form.Load(ctx, c, partition)
 }
 
-// rebuild replaces the tables by ours with the same content, lock and serial.
+// rebuild replaces the legacy tables with current ones, preserving content, lock and serial.
 func (s *Store) rebuild(ctx context.Context, c conn, partition string, fence model.Fence, content *state.Snapshot) error {
 	holds, err := s.form.Listed(ctx, c)
 	if err != nil {

@@ -39,7 +39,7 @@ func readSerial(ctx context.Context, tx *sql.Tx, partition string) (serial int64
 	return serial, err
 }
 
-// Load implements state.Reader: one read transaction sees one moment.
+// Load implements state.Reader. One read transaction makes the snapshot consistent.
 func (s *Store) Load(ctx context.Context, partition string) (*state.Snapshot, error) {
 	snapshot := state.NewSnapshot()
 	err := s.do(ctx, "load partition "+partition, func(ctx context.Context) error {
@@ -72,7 +72,7 @@ const (
 	accountsVersion     = 4
 )
 
-// loadRows also reads what no write of this release has migrated yet: a plan writes nothing.
+// loadRows reads the rows. It also supports earlier schema versions, because a plan must not migrate the file.
 func loadRows(ctx context.Context, tx *sql.Tx, partition string, into *state.Snapshot) error {
 	version, err := schemaVersion(ctx, tx)
 	if err != nil {
@@ -126,7 +126,7 @@ func decodeRow(r *state.Row, texts string, documents []byte) error {
 	return c.Decode(r)
 }
 
-// assign gives each field its value, and reports whether there are as many of both.
+// assign copies values to fields. It returns false if their numbers differ.
 func assign[T any](values []T, fields ...*T) bool {
 	if len(values) != len(fields) {
 		return false

@@ -10,16 +10,14 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 )
 
-// needsFolder reports whether a read failed because SQLite may not write beside the file, where
-// it keeps what readers and the writer tell each other.
+// needsFolder reports whether a read failed because SQLite cannot create its WAL index in the file's directory.
 func needsFolder(err error) bool {
 	e, ok := errors.AsType[*sqlite.Error](err)
 	return ok && (e.Code() == sqlite3.SQLITE_READONLY_DIRECTORY || e.Code() == sqlite3.SQLITE_READONLY_CANTINIT)
 }
 
-// openStill is the file for somebody who may write neither it nor its folder, as it lies there:
-// nil while a journal stands beside it, which a run is writing or has left, and without which the
-// file is not the state.
+// openStill opens the file as immutable, for a user who can write neither it nor its directory. It returns nil if a
+// non-empty WAL file exists, because the main file alone is then out of date.
 func (s *Store) openStill() (*sql.DB, error) {
 	if journal, err := os.Stat(s.options.Path + "-wal"); err == nil && journal.Size() > 0 {
 		return nil, nil

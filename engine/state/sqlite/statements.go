@@ -32,8 +32,8 @@ const (
 		account, region, was_confirmed, updated_at, epoch`
 )
 
-// statements are the statements of a commit, prepared, by their text. They are closed with the
-// database or the transaction that prepared them.
+// statements maps the queries of a commit to their prepared statements, which are closed with the database or
+// transaction that prepared them.
 type statements map[string]*sql.Stmt
 
 // preparer is a database or a transaction.
@@ -51,8 +51,8 @@ func prepare(ctx context.Context, p preparer) (_ statements, err error) {
 	return prepared, nil
 }
 
-// statements prepares them once for each time that the file is opened. They need up-to-date
-// tables, so the file is migrated first; one of the older form gives errOlderForm.
+// statements returns the commit statements, prepared once per open file. They need current tables, so it migrates the
+// file first. A legacy file yields errOlderForm.
 func (s *Store) statements(ctx context.Context, db *sql.DB) (statements, error) {
 	s.mu.Lock()
 	prepared := s.prepared
@@ -100,7 +100,7 @@ func (e *execution) exec(ctx context.Context, query string, args ...any) {
 	}
 }
 
-// text takes the result of an encoder.
+// text converts an encoder's result to a string and records its error.
 func (e *execution) text(data []byte, err error) string {
 	e.err = cmp.Or(e.err, err)
 	return string(data)

@@ -26,22 +26,21 @@ import (
 
 // Options of a Store.
 type Options struct {
-	// Path is the file. It is made, for its owner alone, by the first write; until then
-	// the store reads as empty.
+	// Path is the database file. The first write creates it with mode 0600; until then the store reads as empty.
 	Path string
 	// Installation owns the partitions that are made; "" = state.CommandLineInstallation.
 	Installation string
-	// Timeout bounds one operation, the wait for other processes included; 0 = 40 s, which is
-	// longer than that wait, so that it is the wait that is told of.
+	// Timeout limits one operation, including waits for other processes. The default of 40 s exceeds SQLite's busy
+	// timeout, so that the more specific busy error is the one reported.
 	Timeout time.Duration
-	Now     func() time.Time // what locks end by; nil = time.Now
+	Now     func() time.Time // clock for lock expiry; nil = time.Now
 
-	// Backup keeps what a file of the older form holds, before the first locked write
-	// converts it; an error leaves the file as it is. nil = such a file is only read.
+	// Backup saves the content of a legacy file before the first locked write converts it. An error aborts the
+	// conversion. If it is nil, a legacy file is read-only.
 	Backup func(ctx context.Context, s *state.Snapshot) error
-	// Imported makes ours what release 0.3 recorded; see legacy.Form.
+	// Imported converts the secrets of release 0.3; see legacy.Form.
 	Imported func(ctx context.Context, s *state.Snapshot) error
-	// Observe is told of every transaction that was committed; may be nil.
+	// Observe is called after every committed transaction. It may be nil.
 	Observe func()
 }
 
@@ -54,16 +53,16 @@ type Store struct {
 	mu   sync.Mutex
 	db   *sql.DB     // nil until the file is there
 	file os.FileInfo // of the file that db has open
-	// still reads the file where its folder is read-only; nil until that was needed.
+	// still reads the file if its directory is read-only. It is opened on demand.
 	still *sql.DB
-	// checked: the tables of the file were seen to be tables.
+	// checked is set once the file has passed onlyTables.
 	checked  bool
 	prepared statements // of db; nil before the first commit
 }
 
 var _ state.Backend = (*Store)(nil)
 
-// New is a store over the file. It touches nothing.
+// New returns a store for the file without opening it.
 func New(o Options) *Store {
 	if o.Installation == "" {
 		o.Installation = state.CommandLineInstallation
@@ -91,7 +90,7 @@ func (s *Store) StackPartitions(context.Context, string, int) ([]state.Partition
 	return nil, nil
 }
 
-// Close ends the use of the file.
+// Close closes the database.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -105,10 +104,10 @@ func (s *Store) Close() error {
 	return err
 }
 
-// ownerOnly is the mode of the file; SQLite gives it to those beside it.
+// ownerOnly is the mode of the database file. SQLite copies it to the sidecar files.
 const ownerOnly = 0o600
 
-// open is the database; nil when the file is not there and is not to be made.
+// open returns the database, or nil if the file does not exist and create is false.
 func (s *Store) open(create bool) (*sql.DB, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -138,8 +137,8 @@ func (s *Store) open(create bool) (*sql.DB, error) {
 	return s.db, err
 }
 
-// inPlace refuses to write a file that is not the one under its name any more: others take
-// its lock in another file by now, and nobody would see what is written here.
+// inPlace fails if the open file was replaced or removed. Other processes would then lock a different file and never
+// see our writes.
 func (s *Store) inPlace() error {
 	s.mu.Lock()
 	opened := s.file
@@ -151,8 +150,7 @@ func (s *Store) inPlace() error {
 	return stateError(model.ClassUser, nil, s.options.Path+" was replaced or removed while it was in use, and nothing more is written: bring it back from a backup, and look at what the last run did")
 }
 
-// makeFile makes an empty file, never where a link leads (RF-25). Somebody else may be
-// faster.
+// makeFile creates an empty file without following a symlink (RF-25). It tolerates a concurrent creation.
 func makeFile(path string) error {
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, ownerOnly)
 	if errors.Is(err, fs.ErrExist) {
@@ -167,8 +165,7 @@ func makeFile(path string) error {
 	return f.Close()
 }
 
-// dsn sets up every connection: readers beside one writer, whose commit is on the disk
-// when it returns.
+// dsn returns the connection string: WAL mode for concurrent readers, and commits that are durable on return.
 func (s *Store) dsn() string {
 	return s.uri(url.Values{"_txlock": {"immediate"}, "_pragma": {
 		"busy_timeout(30000)", "journal_mode(WAL)", "synchronous(FULL)", "foreign_keys(1)", "trusted_schema(0)"}})
@@ -182,11 +179,11 @@ func (s *Store) uri(settings url.Values) string {
 	return (&url.URL{Scheme: "file", Path: path, RawQuery: settings.Encode()}).String()
 }
 
-// errOlderForm says that the file is to be read as legacy, not as ours.
+// errOlderForm means that the file has the legacy schema.
 var errOlderForm = errors.New("the file has the older form")
 
-// read runs body in one read transaction of an up-to-date file. A file that is not there,
-// or that nobody wrote, calls nothing; one of the older form gives errOlderForm.
+// read runs body in a read transaction. It skips body if the file is missing or empty, and returns errOlderForm for a
+// legacy file.
 func (s *Store) read(ctx context.Context, body func(ctx context.Context, tx *sql.Tx) error) error {
 	db, err := s.open(false)
 	if err != nil || db == nil {
@@ -207,8 +204,7 @@ func (s *Store) read(ctx context.Context, body func(ctx context.Context, tx *sql
 	})
 }
 
-// write runs body in the one write transaction that the file has at a time, the tables
-// being up to date.
+// write migrates the file if needed and runs body in the same exclusive write transaction.
 func (s *Store) write(ctx context.Context, body func(ctx context.Context, tx *sql.Tx) error) error {
 	db, err := s.openWritable()
 	if err != nil {
@@ -238,7 +234,7 @@ func (s *Store) writeTx(ctx context.Context, db *sql.DB, body func(*sql.Tx) erro
 	return err
 }
 
-// upgrade brings the tables up to date; a file of the older form gives errOlderForm.
+// upgrade migrates the tables. It returns errOlderForm for a legacy file.
 func (s *Store) upgrade(ctx context.Context, tx *sql.Tx) error {
 	version, err := schemaVersion(ctx, tx)
 	if err != nil {
@@ -252,7 +248,7 @@ func (s *Store) upgrade(ctx context.Context, tx *sql.Tx) error {
 	return migrate(ctx, tx, version, s.options.Now())
 }
 
-// writeExisting is write, unless there is no file to write.
+// writeExisting is like write but does nothing if the file does not exist.
 func (s *Store) writeExisting(ctx context.Context, body func(ctx context.Context, tx *sql.Tx) error) error {
 	if db, err := s.open(false); err != nil || db == nil {
 		return err
@@ -289,13 +285,13 @@ func (s *Store) transact(ctx context.Context, db *sql.DB, o *sql.TxOptions, body
 		err = body(tx)
 	}
 	if err != nil {
-		_ = tx.Rollback() // the first error is the one that says what happened
+		_ = tx.Rollback() // keep the original error
 		return err
 	}
 	return tx.Commit()
 }
 
-// do runs one operation: ours, or older where the file has the older form.
+// do runs ours, or older if the file has the legacy schema.
 func (s *Store) do(ctx context.Context, what string, ours, older func(ctx context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, s.options.Timeout)
 	defer cancel()
@@ -311,8 +307,8 @@ func (s *Store) do(ctx context.Context, what string, ours, older func(ctx contex
 	return failure(what+" in "+s.options.Path, err)
 }
 
-// patiently repeats what another process was in the way of. SQLite waits for others itself,
-// but not while several switch a new file to its journal. Nothing was done then.
+// patiently retries operation while the database is busy, in which case it had no effect. SQLite normally waits by
+// itself, but not when several processes switch a new file to WAL mode.
 func patiently(ctx context.Context, operation func(context.Context) error) error {
 	const pause = 20 * time.Millisecond
 	for {
@@ -330,7 +326,7 @@ func patiently(ctx context.Context, operation func(context.Context) error) error
 	}
 }
 
-// conn is a transaction as package legacy takes it.
+// conn adapts a transaction to legacy.Conn.
 type conn struct{ tx *sql.Tx }
 
 func (c conn) Query(ctx context.Context, query string, each func(scan func(...any) error) error, args ...any) error {

@@ -13,14 +13,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// A file may come from somebody else, with a repository. So what stands in for a table of
-// ours, and whatever runs when one is read or written, is refused before the first read: a
-// view, a trigger, a computed column, or what an index, a default or a check computes may
-// take for ever, or all memory.
+// A state file is untrusted, because it may come with a repository. Views, triggers, generated columns and expressions
+// in indexes, defaults or checks can take unbounded time or memory, so they are rejected before the first read.
 
-// foreign names the first of them. SQLite holds the type and the names of a row of the schema
-// against its statement, but not the page of a trigger. A virtual table has none.
-// SQLite looks at all that a view is made of when it is asked for the columns.
+// foreign finds the first such object. SQLite verifies the type and names of a sqlite_master row against its SQL, but
+// not the root page of a trigger; a virtual table has no root page. The query avoids listing the columns of a view,
+// which would make SQLite expand it.
 const foreign = `select o.type, o.name from sqlite_master o
 	where lower(o.tbl_name) in ('schema_migrations', 'partitions', 'nodes', 'pending_destroys', 'outputs', 'meta', 'locks')
 	and case
@@ -32,8 +30,7 @@ const foreign = `select o.type, o.name from sqlite_master o
 	order by o.type not in ('view', 'trigger')
 	limit 1`
 
-// onlyTables refuses a file whose tables are something else, once for each time that it is
-// opened.
+// onlyTables rejects a file whose tables are not plain tables. The check runs once per open file.
 func (s *Store) onlyTables(ctx context.Context, tx *sql.Tx) error {
 	s.mu.Lock()
 	checked := s.checked
@@ -57,9 +54,9 @@ func (s *Store) onlyTables(ctx context.Context, tx *sql.Tx) error {
 	return nil
 }
 
-// ownCompanions refuses links and the like where SQLite keeps what belongs to a file, beside
-// where its links lead: a repository may have planted them. SQLite refuses a link itself, but
-// says of it that permissions are wrong, and waits for a pipe.
+// ownCompanions rejects sidecar files (-wal, -shm, -journal) that are not regular files, since a repository may have
+// planted them. They are located next to the database after resolving symlinks. SQLite itself would report a symlink as
+// a permission error, and block on a FIFO.
 func ownCompanions(path string) error {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
