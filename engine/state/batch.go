@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Merge makes one batch of several that are written in this order: of what they say about
-// one row, entry or output, the last counts. The batches are not changed.
+// Merge combines batches, in order, into one. For each row, pending destroy and output the last change wins. The
+// arguments are not modified.
 func Merge(batches ...Batch) Batch {
 	if len(batches) == 1 {
 		return batches[0]
@@ -57,7 +57,7 @@ func (c changes[T]) remove(keys []string) {
 	}
 }
 
-// list is what is put and what is removed, each in the order of the keys.
+// list returns the values to put and the keys to remove, both sorted by key.
 func (c changes[T]) list() (put []T, removed []string) {
 	for _, key := range slices.Sorted(maps.Keys(c)) {
 		if c[key].put {
@@ -69,8 +69,8 @@ func (c changes[T]) list() (put []T, removed []string) {
 	return put, removed
 }
 
-// Replacement is the batch that makes next of current: its rows, pending destroys and
-// outputs and no others (RF-24), and its installation id if it has one.
+// Replacement returns the batch that turns current into next: exactly next's rows, pending destroys and outputs
+// (RF-24), and its installation id if it has one.
 func Replacement(current, next *Snapshot) Batch {
 	b := Batch{SetOutputs: map[string]Output{}, InstallationID: next.InstallationID}
 	b.PutRows, b.DeleteRows = replaced(current.Rows, next.Rows)

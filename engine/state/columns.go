@@ -10,15 +10,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Columns are the parts of a row that a table keeps as JSON, as its texts.
+// Columns holds the encoded JSON columns of a row.
 type Columns struct {
 	Outputs, Properties                                                  []byte
 	Dependencies, DependsOn, SecretDigests, RefDigests, RefreshedOutputs []byte
 }
 
-// Decode gives a row, whose id is there, these parts. What Document would have written
-// reads as it does there; anything else is a StateError that names node and column. The
-// texts are not kept.
+// Decode decodes the columns into a row whose ID is already set, with the same result as RowFromDocument. An invalid
+// column is a StateError that names the node and column. The byte slices are not retained.
 func (c *Columns) Decode(into *Row) error {
 	d := decoder{id: into.ID}
 	into.Outputs, into.Properties = d.object("outputs", c.Outputs), d.object("properties", c.Properties)
@@ -28,7 +27,7 @@ func (c *Columns) Decode(into *Row) error {
 	return d.err
 }
 
-// Encode sets the texts to those of a row, reusing their memory.
+// Encode encodes the JSON columns of r into c, reusing c's buffers.
 func (c *Columns) Encode(r *Row) (err error) {
 	c.Dependencies, c.DependsOn = appendList(c.Dependencies[:0], r.Dependencies), appendList(c.DependsOn[:0], r.DependsOn)
 	c.SecretDigests, c.RefDigests = appendDigests(c.SecretDigests[:0], r.SecretDigests), appendDigests(c.RefDigests[:0], r.RefDigests)
@@ -66,7 +65,7 @@ func (d *decoder) parse(key string, text []byte) any {
 	return value
 }
 
-// AppendJSON writes Document as model.EncodeJSON does, without making it first.
+// AppendJSON appends the same bytes as model.EncodeJSON(r.Document()), without building the document.
 func (r *Row) AppendJSON(dst []byte) ([]byte, error) {
 	w := writer{out: append(dst, '{')}
 	w.text("account", r.Account)

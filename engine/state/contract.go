@@ -21,10 +21,9 @@ type Backend interface {
 	Checks(ctx context.Context) []Check
 }
 
-// OperatorStore is the contract of a store for the operator; its suite is statetest.RunOperator.
-// It is one interface because its parts must be atomic with each other: approvals hold only if
-// fence and plan record are checked in the very step that writes. A store is opened for one
-// installation, and its Load obeys LimitLoad.
+// OperatorStore is the contract of a store for the operator, tested by statetest.RunOperator. It is a single interface
+// because its parts must be atomic with each other: an approval is only enforced if the fence and the plan record are
+// checked in the same step as the write. A store is opened for one installation, and its Load obeys LimitLoad.
 type OperatorStore interface { //nolint:interfacebloat // the whole contract
 	Store
 	Marks
@@ -35,51 +34,47 @@ type OperatorStore interface { //nolint:interfacebloat // the whole contract
 	Runs
 	SealingKeys
 	io.Closer
-	// Plans are the plan records of the store's partitions.
+	// Plans returns the plan records of the store's partitions.
 	Plans() Plans
-	// UnderPlan is the store for a run of a recorded plan. Its CheckFence, and its Commit of a
-	// batch that is Ahead, succeed only while that plan is the partition's current one, is Applying
-	// under the fence's epoch and has this hash (AP-25, LS-15). Otherwise they write nothing and
-	// return a PlanDriftError. Other batches need the fence only: results are always recorded.
+	// UnderPlan returns the store to use for applying a recorded plan. Its CheckFence, and its Commit of an Ahead
+	// batch, succeed only while the plan is the partition's current one, is Applying under the fence's epoch and has
+	// the given hash (AP-25, LS-15). Otherwise they write nothing and return a PlanDriftError. Other batches need only
+	// the fence, so that results are always recorded.
 	UnderPlan(planID, hash string) Store
-	// Check reports whether the store can be used. ErrNewerSchema makes an operator not ready;
-	// any other error is a passing outage.
+	// Check returns nil if the store is usable. ErrNewerSchema makes the operator not ready; any other error is treated
+	// as a temporary outage.
 	Check(ctx context.Context) error
 }
 
 // StackLister lets the command line find the state of operators.
 type StackLister interface {
-	// StackPartitions lists what operators of any installation keep in the store: live partitions,
-	// then orphans, each by namespace and name. selector is "namespace/name", an id, or "" for all.
-	// It writes nothing. OwnerUID and EndedAt are not set.
+	// StackPartitions lists the partitions of all operator installations in the store: live ones, then orphans, each
+	// sorted by namespace and name. selector is "namespace/name", an id, or "" for all. It writes nothing and does not
+	// set OwnerUID or EndedAt.
 	StackPartitions(ctx context.Context, selector string, limit int) ([]Partition, error)
 }
 
 // Epochs fence the writers of a partition whose lock is kept outside the store.
 type Epochs interface {
-	// Mint makes a new epoch, larger than any before it; it is worth nothing until it is
-	// claimed (LS-7).
+	// Mint returns a new epoch, larger than all earlier ones. It has no effect until it is claimed (LS-7).
 	Mint(ctx context.Context, partition string) (epoch int64, err error)
-	// Claim makes the fence the partition's: from its return on, no write of an earlier
-	// epoch commits (LS-16). It refuses, with a LockError, an epoch that is not newer than
-	// the claimed one and an acquisition of the same lease object that is not later
-	// (LS-7). Claiming the same fence again succeeds: a lost answer may be asked for again.
+	// Claim makes fence the partition's current fence. After it returns, no write of an earlier epoch commits (LS-16).
+	// It returns a LockError if the epoch is not newer than the current one, or if leaseUID is unchanged and
+	// transitions has not increased (LS-7). Claiming the same fence again succeeds, so it is safe to retry.
 	// A lock that the command line took through Locks is a LockError too, until it ends.
 	Claim(ctx context.Context, partition string, fence model.Fence, leaseUID string, transitions int32) error
-	// ClearHolder ends the fence without starting another; one that is not the
-	// partition's any more is left alone (LS-10).
+	// ClearHolder invalidates fence without installing another. It does nothing if fence is no longer current (LS-10).
 	ClearHolder(ctx context.Context, partition string, fence model.Fence) error
 }
 
 // SealingKeys records which key an installation seals with (SC-22).
 type SealingKeys interface {
-	// SealingKey is the id of the key that the installation seals with, as it was recorded;
-	// "" before the first.
+	// SealingKey returns the recorded id of the installation's sealing key, or "" if there is none.
 	SealingKey(ctx context.Context) (id string, err error)
-	// RecordSealingKey records the id of the key that the installation seals with from now on,
-	// if what is recorded is still was; "" is none. It reports whether it did.
+	// RecordSealingKey is a compare-and-swap: it records id if the recorded id is still was ("" for none), and reports
+	// whether it did.
 	RecordSealingKey(ctx context.Context, was, id string) (recorded bool, err error)
-	// HoldsKeyed reports whether anything that the installation recorded needs its sealing key:
-	// a sealed value, or the digest of a secret. It reads everything.
+	// HoldsKeyed reports whether the installation's state contains anything that needs the sealing key: a sealed value
+	// or a secret digest. It scans all of that state.
 	HoldsKeyed(ctx context.Context) (holds bool, err error)
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Document is the row as JSON. Its keys are the names of ST-1 and ST-6: the columns of a
-// table, the fields of a snapshot's row, and the old half that a pending destroy keeps.
+// Document returns the row as a JSON object with the keys of ST-1 and ST-6. The same names are used for table columns,
+// snapshot rows and the row inside a pending destroy.
 func (r *Row) Document() map[string]any {
 	doc := map[string]any{
 		"id": r.ID, "type": r.Type, "kind": r.Kind, "environment": r.Environment, "provider": r.Provider, "provider_version": r.ProviderVersion,
@@ -26,9 +26,8 @@ func (r *Row) Document() map[string]any {
 	return doc
 }
 
-// RowFromDocument reads what Document wrote. A key that is missing reads as its zero
-// value, one that is unknown is left out; one of another type is a StateError that names
-// node and key.
+// RowFromDocument is the inverse of Document. A missing key yields the zero value and an unknown key is ignored. A
+// value of the wrong type is a StateError that names the node and key.
 func RowFromDocument(doc map[string]any) (*Row, error) {
 	d := decoder{id: fmt.Sprint(doc["id"]), doc: doc}
 	r := &Row{
@@ -51,10 +50,10 @@ func RowFromDocument(doc map[string]any) (*Row, error) {
 	return r, d.err
 }
 
-// ReplacedSuffix ends the id under which other releases record the old half of a replace.
+// ReplacedSuffix is the id suffix under which legacy releases record the old half of a replace.
 const ReplacedSuffix = "~replaced"
 
-// AddRecorded files a row as another release recorded it: an old half becomes the pending
+// AddRecorded adds a row read from a legacy release's state. A row whose id ends in ReplacedSuffix becomes the pending
 // destroy of its node (ST-22).
 func (s *Snapshot) AddRecorded(row *Row) {
 	base, isOld := strings.CutSuffix(row.ID, ReplacedSuffix)
@@ -66,12 +65,12 @@ func (s *Snapshot) AddRecorded(row *Row) {
 	s.Pending[base] = &PendingDestroy{NodeID: base, Row: row, Mode: CreateBeforeDestroy}
 }
 
-// NewSnapshot is an empty one.
+// NewSnapshot returns an empty snapshot.
 func NewSnapshot() *Snapshot {
 	return &Snapshot{Rows: map[string]*Row{}, Pending: map[string]*PendingDestroy{}, Outputs: map[string]Output{}}
 }
 
-// decoder takes typed values out of a document and keeps the first surprise.
+// decoder extracts typed values from a document and keeps the first error.
 type decoder struct {
 	id  string // of the node, for errors
 	doc map[string]any
@@ -133,7 +132,7 @@ func (d *decoder) asTextMap(key string, object any) map[string]string {
 	return out
 }
 
-// What is absent is written empty: no column is null.
+// orEmpty replaces nil with an empty map, because the columns are not nullable.
 
 func orEmpty(m map[string]any) map[string]any {
 	if m == nil {

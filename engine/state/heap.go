@@ -6,7 +6,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// HeapSize is about how many bytes of memory the snapshot takes, at most.
+// HeapSize estimates an upper bound of the snapshot's memory use, in bytes.
 func (s *Snapshot) HeapSize() int64 {
 	n := model.TableSize(len(s.Rows), 24)
 	for _, row := range s.Rows {
@@ -21,7 +21,7 @@ func (s *Snapshot) HeapSize() int64 {
 	return n
 }
 
-// HeapSize is about how many bytes of memory the row takes, at most.
+// HeapSize estimates an upper bound of the row's memory use, in bytes.
 func (r *Row) HeapSize() int64 {
 	return int64(unsafe.Sizeof(*r)) + model.TextSize(r.ID) + model.TextSize(r.InputHash) + model.TextSize(r.RowUID) + model.TextSize(r.Attempt) +
 		model.HeapSizeOfFields(r.Outputs) + model.HeapSizeOfFields(r.Properties) + model.TextsSize(r.Dependencies) +

@@ -7,30 +7,30 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// ErrLoadLimit: what a partition records takes more memory than LimitLoad allows.
+// ErrLoadLimit means that loading a partition needs more memory than LimitLoad allows.
 var ErrLoadLimit = errors.New("the state is larger than there is room for")
 
 type loadLimitKey struct{}
 
-// LimitLoad bounds how many bytes of memory a Load under ctx may make. How large a record is
-// shows only while it is read: a few bytes of JSON can take fifty times as many.
+// LimitLoad returns a context that limits the memory of a snapshot loaded with it, in bytes. The limit is enforced
+// while reading because the size is not known before: decoded JSON can be fifty times larger than its text.
 func LimitLoad(ctx context.Context, bytes int64) context.Context {
 	return context.WithValue(ctx, loadLimitKey{}, bytes)
 }
 
-// LoadMeter counts what a Load has made.
+// LoadMeter tracks the memory used by one Load.
 type LoadMeter struct {
 	limited bool
 	left    int64
 }
 
-// MeterLoad is the meter of a Load under ctx; without a limit it takes everything.
+// MeterLoad returns a meter for the limit in ctx. If there is no limit, Take never fails.
 func MeterLoad(ctx context.Context) *LoadMeter {
 	left, limited := ctx.Value(loadLimitKey{}).(int64)
 	return &LoadMeter{limited, left}
 }
 
-// Take counts so many bytes, and is a StateError with ErrLoadLimit beyond the limit.
+// Take charges bytes. Once the limit is exceeded it returns a StateError that wraps ErrLoadLimit.
 func (m *LoadMeter) Take(bytes int64) error {
 	m.left -= bytes
 	if m.limited && m.left < 0 {

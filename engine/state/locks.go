@@ -8,32 +8,31 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// What a command line uses is one partition of a store, the same in every store, so that
-// what is sealed for it opens after a move to another one (ST-17, ST-19, SC-11).
+// The command line uses a single partition with the same id in every store, so that sealed values can still be opened
+// after the state moves to another store (ST-17, ST-19, SC-11).
 const (
 	CommandLinePartition = "89b54df4-6e70-55f4-bf18-7fceb3008ef4"
-	// CommandLineInstallation sets that partition apart from those of operators. It owns no
-	// resources: see Identities.
+	// CommandLineInstallation distinguishes that partition from those of operators. It is not used as a resource owner;
+	// see Identities.
 	CommandLineInstallation = "command-line"
 )
 
-// Locks is the lock of a partition kept in the store itself, for whoever has no other. It
-// ends by itself when it was not renewed; a fence never changes by a renewal.
+// Locks is a partition lock kept in the store itself, for callers that have no external lock. It expires unless it is
+// renewed. Renewal never changes the fence.
 type Locks interface {
-	// TakeLock makes holder the partition's, under a new epoch that fences everybody
-	// before it, for ttl from now on the store's clock. A lock that somebody else holds
-	// and that has not lapsed is a LockError naming holder and remaining time; nothing
-	// was changed then. The same holder may ask again: an answer may have been lost.
+	// TakeLock locks the partition for holder, for ttl by the store's clock, under a new epoch that fences all earlier
+	// holders. If another holder's lock has not expired, it changes nothing and returns a LockError with that holder
+	// and the remaining time. The same holder may call it again, for example after a lost response.
 	TakeLock(ctx context.Context, partition, holder string, ttl time.Duration) (model.Fence, error)
-	// RenewLock moves the end to ttl from now. A FencedWriteError says that the lock is
-	// another's or nobody's; any other error leaves that open.
+	// RenewLock extends the lock to ttl from now. A FencedWriteError means that the lock is lost; after any other error
+	// it may still be held.
 	RenewLock(ctx context.Context, partition string, fence model.Fence, ttl time.Duration) error
-	// ClearHolder gives the lock back if it is still that of the fence (LS-10).
+	// ClearHolder releases the lock if fence still holds it (LS-10).
 	ClearHolder(ctx context.Context, partition string, fence model.Fence) error
-	// Holds lists who holds the partition, lapsed holds included (LS-21).
+	// Holds lists the locks on the partition, including expired ones (LS-21).
 	Holds(ctx context.Context, partition string) ([]Hold, error)
-	// BreakLock fences this holder by a new epoch and leaves the partition free (LS-11).
-	// It reports whether the holder was there; another one is left alone.
+	// BreakLock fences holder with a new epoch and leaves the partition unlocked (LS-11). It reports whether holder had
+	// the lock, and never breaks another holder's.
 	BreakLock(ctx context.Context, partition, holder string) (held bool, err error)
 }
 
@@ -42,16 +41,15 @@ type Hold struct {
 	Node   string // what is locked; "" = the whole partition
 	Holder string
 	Epoch  int64
-	// Lapses says whether the store ends the hold by itself; one that stands for a lock
-	// kept elsewhere it does not.
+	// Lapses is true if the store expires the hold. It is false if the hold mirrors an external lock.
 	Lapses    bool
-	Remaining time.Duration // until the hold ends; not positive once it ended
+	Remaining time.Duration // time until expiry; zero or negative once expired
 }
 
-// Expired reports whether the hold ended.
+// Expired reports whether the hold has expired.
 func (h Hold) Expired() bool { return h.Lapses && h.Remaining <= 0 }
 
-// Held is the refusal of a lock that somebody else holds.
+// Held returns the LockError for an attempt to take the lock while h exists.
 func (h Hold) Held() error {
 	until := "it does not end by itself"
 	switch {
@@ -75,7 +73,7 @@ const (
 	CheckSkip = "skip"
 )
 
-// Check is one thing that was looked at and how it is.
+// Check is the result of one health check.
 type Check struct {
 	Name   string
 	Status string

@@ -6,28 +6,28 @@ import (
 	"time"
 )
 
-// Owners binds Stacks to partitions (operator.md 1.16). A Stack's UID owns at most one, and within
-// one store a namespace and name has at most one owner that was bound here and is not ended.
+// Owners binds Stacks to partitions (operator.md 1.16). A Stack's UID owns at most one partition. Within a store, Bind
+// allows at most one live partition per namespace and name.
 type Owners interface {
-	// PartitionOf is the partition that a UID owns, ended or not; nil if it owns none. One that
-	// it owns in another installation is an ErrForeignInstallation.
+	// PartitionOf returns the live or ended partition that uid owns, or nil. It fails with ErrForeignInstallation if
+	// that partition belongs to another installation.
 	PartitionOf(ctx context.Context, uid string) (*Partition, error)
-	// Bind is PartitionOf, except that an owner without a partition is given one. Atomically it
-	//   - fails with an ElsewhereError if a partition of this namespace and name lives, or records
-	//     resources and has vanished or was orphaned in another installation,
-	//   - else adopts the one that was orphaned last, which moves its serial,
-	//   - else makes one: with the id preferred if that is an unused UUID, else with a random id.
+	// Bind is like PartitionOf, but assigns a partition to an owner that has none. Atomically, it
+	//   - fails with an ElsewhereError if a partition with this namespace and name is live, or still has resources and
+	//     either vanished or was orphaned in another installation;
+	//   - otherwise adopts the most recently orphaned partition, which increments its serial;
+	//   - otherwise creates one, with the id preferred if that is an unused UUID and a random id if not.
 	Bind(ctx context.Context, owner Owner, preferred string) (p *Partition, readopted bool, err error)
-	// Heartbeat records that the installation is running, and is silent after validFor without
-	// another. Settings.Observe is not told of it, so that the writes of an idle operator count as zero.
+	// Heartbeat records that the installation is running. It counts as silent once validFor passes without another
+	// heartbeat. The write is not reported to Settings.Observe, so that an idle operator shows zero writes.
 	Heartbeat(ctx context.Context, validFor time.Duration) error
 }
 
-// Owner is a Stack.
+// Owner identifies a Stack.
 type Owner struct{ Namespace, Name, UID string }
 
-// ElsewhereError is the cause of a refusal to bind: a new partition would make a second time what
-// these ones record (operator.md 1.14).
+// ElsewhereError is the cause of a failed Bind: a new partition would duplicate the resources recorded in the listed
+// ones (operator.md 1.14).
 type ElsewhereError struct {
 	Own     []Partition // of this installation
 	Foreign []ForeignPartition

@@ -8,40 +8,38 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Partitions is the life cycle of the partitions of one installation: made, ended, purged.
+// Partitions creates, ends and purges the partitions of one installation.
 type Partitions interface {
 	PartitionReader
 	// EnsurePartition makes a partition that no Stack owns (see Owners for those), unless it
 	// exists. It fails with ErrForeignInstallation or ErrPartitionDeleted.
 	EnsurePartition(ctx context.Context, partition, namespace, name string) error
-	// ClaimStackNames makes the partition the owner of exactly these in-config stack names
-	// of its namespace, beside names that it has recorded rows under. A name that another
-	// partition owns is a user error that changes nothing (ST-18).
+	// ClaimStackNames sets the in-config stack names that the partition owns in its namespace. The partition also keeps
+	// any name under which it has rows. If another partition owns one of the names, it returns a user error and changes
+	// nothing (ST-18).
 	ClaimStackNames(ctx context.Context, partition, namespace string, names []string) error
-	// DeletePartition ends a partition whose serial is still the one that its caller looked
-	// at, and reports whether it is ended: a write that lands in between wins, and the
-	// caller looks again. Ended, it is marked deleted under a new epoch, which fences
-	// whoever still writes; its stack names, outputs and plans go. Rows and pending
-	// destroys of orphaned resources stay as the record of what was left behind, and why it
-	// ended is kept. Its serial moves by one.
-	// A partition that does not exist, or was deleted before, is ended at any serial.
+	// DeletePartition ends the partition if it is still at serial, and reports whether it is now ended. If a write came
+	// first, the caller must read the partition again. A missing or already ended partition counts as ended at any
+	// serial.
+	//
+	// Ending records why, increments the serial, fences remaining writers with a new epoch, and removes the stack
+	// names, outputs and plans. Rows and pending destroys remain as the record of orphaned resources.
 	DeletePartition(ctx context.Context, partition string, serial int64, why Ending) (ended bool, err error)
-	// BeginPurge keeps an ended partition from being adopted, so that its files can be deleted. It
-	// reports false, and does nothing, if the partition lives or is not at this serial any more.
+	// BeginPurge prevents an ended partition from being adopted, so that its files can be deleted. It does nothing and
+	// returns false if the partition is live or no longer at serial.
 	BeginPurge(ctx context.Context, partition string, serial int64) (begun bool, err error)
-	// PurgePartition forgets all that an ended partition of the namespace records, except its id,
-	// which is never reused. It may be repeated. A live partition is a user error and loses nothing.
+	// PurgePartition deletes the content of an ended partition in the namespace. Only its id remains, and is never
+	// reused. It is idempotent. For a live partition it returns a user error and deletes nothing.
 	PurgePartition(ctx context.Context, partition, namespace string) (Purged, error)
 }
 
 // PartitionReader finds the partitions of one installation.
 type PartitionReader interface {
-	// Partition is one partition, nil if there is none of this id; one of another installation
-	// is a ErrForeignInstallation.
+	// Partition returns the partition with the given id, or nil. It fails with ErrForeignInstallation if the partition
+	// belongs to another installation.
 	Partition(ctx context.Context, partition string) (*Partition, error)
-	// PartitionsNamed are those of a namespace and name that live or whose Stack has vanished.
-	// Those that were let go are left out: they grow in number with every Stack of the name, and
-	// would take the place of the ones that matter.
+	// PartitionsNamed returns the live and vanished partitions with the given namespace and name. It omits deliberately
+	// ended ones, which accumulate as Stacks are recreated and would crowd out the others.
 	PartitionsNamed(ctx context.Context, namespace, name string) ([]Partition, error)
 	// LivePartitions pages through those that are not ended, by id; after is "" for the first page.
 	LivePartitions(ctx context.Context, after string, limit int) ([]Partition, error)
@@ -53,31 +51,31 @@ type PartitionReader interface {
 	Unowned(ctx context.Context, namespace string, ids []string) (unowned []string, err error)
 }
 
-// Ending is why a partition was ended.
+// Ending is the reason why a partition was ended.
 type Ending string
 
-// Endings; "" is a partition that lives.
+// Endings. A live partition has the empty Ending.
 const (
-	// EndedOrphaned: it was let go, and what it records stays where it is.
+	// EndedOrphaned means that the owner released the partition and left its resources in place.
 	EndedOrphaned Ending = "orphaned"
-	// EndedDestroyed: all that it recorded was destroyed.
+	// EndedDestroyed means that all its resources were destroyed.
 	EndedDestroyed Ending = "destroyed"
-	// EndedVanished: its owner went without letting it go.
+	// EndedVanished means that the owner disappeared without releasing the partition.
 	EndedVanished Ending = "vanished"
-	// EndedPurging: a purge has begun, and part of what it records may be gone.
+	// EndedPurging means that a purge has begun, so the content may be incomplete.
 	EndedPurging Ending = "purging"
-	// EndedPurged: what it recorded was forgotten by request or for its age.
+	// EndedPurged means that the content was deleted, on request or because of its age.
 	EndedPurged Ending = "purged"
 )
 
-// Partition is what a store tells of a partition beside its content.
+// Partition is the metadata of a partition.
 type Partition struct {
 	ID              string
 	Installation    string
 	Namespace, Name string // of the owner
-	OwnerUID        string // the last one, once it is ended
+	OwnerUID        string // for an ended partition, its last owner
 	Ended           Ending
-	EndedAt         time.Time // zero while it lives
+	EndedAt         time.Time // zero if the partition is live
 	Serial          int64
 	Resources       int // rows and pending destroys
 }
@@ -87,17 +85,17 @@ func (p *Partition) ResourceOwner() model.Owner {
 	return model.Owner{Installation: p.Installation, Namespace: p.Namespace, Partition: p.ID}
 }
 
-// Orphaned reports whether nobody owns the partition and its record is still there.
+// Orphaned reports whether the partition has no owner but still has its content.
 func (p *Partition) Orphaned() bool {
 	return p.Ended == EndedOrphaned || p.Ended == EndedVanished || p.Ended == EndedPurging
 }
 
-// Purged is what was forgotten with a partition.
+// Purged counts the records that a purge deleted.
 type Purged struct {
 	Resources map[string]int // rows and pending destroys by provider
 }
 
-// NameTakenError is the ErrNameTaken of a name, with who has it.
+// NameTakenError is an ErrNameTaken that identifies the name and its owner.
 type NameTakenError struct {
 	StackName string
 	Partition string // that owns it

@@ -8,38 +8,34 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Plans keeps the plan records of partitions: exactly one is current, the latest that
-// was accepted, whatever became of it; superseded ones are history. All status writes
-// pass here (AP-27), and none removes a record that may be newer (O-9).
+// Plans stores the plan records of partitions. The most recently accepted record is the current one, whatever its
+// status; superseded records are history. All status changes go through this interface (AP-27), and none removes a
+// record that may be newer (O-9).
 type Plans interface {
 	// Current returns the current record, nil before the first plan. The record must
 	// not be changed.
 	Current(ctx context.Context, partition string) (*PlanRecord, error)
-	// Propose makes p the current record and returns what is recorded. In one
-	// transaction it
-	//   - drops p with ErrStalePlan when the current record's generation is not
-	//     p.Generation or its head is of a newer object generation, or when the partition
-	//     is bound to another UID than that of p.Head,
-	//   - drops p with ErrPlanApplying while the current record is Applying under the
-	//     epoch and holder that the partition still has; a run that died leaves such
-	//     a record until another run has claimed the partition,
-	//   - keeps the current record's id and age when it has p's status and changeset
-	//     digest, so that an approval stands; head, body and the rest are refreshed,
-	//   - else supersedes the current record, whose body and text are dropped; of the
-	//     superseded ones the latest are kept.
-	// On a drop the current record is returned beside the error.
+	// Propose makes p the current record and returns the stored record. In one transaction it
+	//   - rejects p with ErrStalePlan if the current record's generation is not p.Generation, if its head has a newer
+	//     object generation, or if the partition is bound to a UID other than p.Head's;
+	//   - rejects p with ErrPlanApplying if the current record is Applying under the partition's current fence (after a
+	//     crash this lasts until another run claims the partition);
+	//   - keeps the current record's id and creation time if it has p's status and changeset digest, so that an
+	//     approval stays valid, and updates its other fields;
+	//   - otherwise supersedes the current record, dropping its body and text, and prunes old history.
+	//
+	// If p is rejected, the current record is returned with the error.
 	Propose(ctx context.Context, partition string, p *PlanRecord) (*PlanRecord, error)
-	// Advance moves exactly this plan from one of the statuses in from to another; it
-	// reports false, and changes nothing, when the plan has none of them. To Applying
-	// and from it a fence is required, and a fence that is no longer the partition's
-	// is a FencedWriteError. Discarding drops the body.
+	// Advance sets the status of the given plan to to, if its status is one of from. Otherwise it changes nothing and
+	// returns false. A transition into or out of Applying requires a fence, and a stale fence is a FencedWriteError.
+	// Discarding a plan drops its body.
 	Advance(ctx context.Context, partition, planID string, from []PlanStatus, to PlanStatus, reason string, fence *model.Fence) (bool, error)
 }
 
 // MaxPlanSize bounds body and text of a proposed plan together, in bytes.
 const MaxPlanSize = 64 << 20
 
-// PlanStatus is what became of a plan (AP-4).
+// PlanStatus is the life-cycle status of a plan (AP-4).
 type PlanStatus string
 
 const (
@@ -53,8 +49,7 @@ const (
 	PlanApplyFailed PlanStatus = "ApplyFailed"
 )
 
-// Known reports whether s is one of the statuses; another one is refused, never
-// interpreted (AP-32).
+// Known reports whether s is a defined status. Callers must reject any other (AP-32).
 func (s PlanStatus) Known() bool {
 	switch s {
 	case PlanPlanned, PlanNoChanges, PlanErrored, PlanDiscarded, PlanSuperseded, PlanApplying, PlanApplied, PlanApplyFailed:
@@ -64,8 +59,7 @@ func (s PlanStatus) Known() bool {
 	}
 }
 
-// Head is what a plan was made from (AP-1). Digests are "sha256:" and hex, empty
-// where there is none.
+// Head identifies the source version that a plan was made from (AP-1). A digest is "sha256:" followed by hex, or empty.
 type Head struct {
 	UID            string // of the Stack
 	Generation     int64  // metadata.generation
@@ -81,13 +75,12 @@ type PlanSummary struct {
 	Destructive                                           bool
 }
 
-// PlanHash is what PlanRecord.Hash must be for a body; a record whose body has another
-// hash was altered and is refused (AP-25).
+// PlanHash returns the PlanRecord.Hash of body. A record whose hash does not match was altered and is rejected (AP-25).
 func PlanHash(body []byte) string {
 	return ir.SHA256(body)
 }
 
-// PlanRecord is a plan as it was proposed and what became of it (O-1, AP-2).
+// PlanRecord is a proposed plan and its status (O-1, AP-2).
 type PlanRecord struct {
 	ID string // UUID; a proposal without one is given one
 	// Generation numbers the accepted proposals of a partition from 1. In a proposal
@@ -98,11 +91,11 @@ type PlanRecord struct {
 
 	InputsDigest    string
 	PolicyDigest    string
-	BaseSerial      int64  // of the snapshot that was compared with
+	BaseSerial      int64  // serial of the snapshot that the plan was diffed against
 	ChangesetDigest string // what an approval names (AP-33)
 	Hash            string // PlanHash of Body, set by the store
 	Body            []byte // canonical; nil once superseded or discarded
-	Text            string // as people read it; "" once superseded
+	Text            string // human-readable; "" once superseded
 	Summary         PlanSummary
 	CreatedBy       string // the run or reconcile that planned
 

@@ -15,8 +15,7 @@ type Registry []Driver
 // Driver opens one kind of store. Opening checks the settings and neither connects nor writes;
 // its errors never repeat the address, which may hold a password.
 type Driver struct {
-	// Schemes select the driver; the first is its name in messages. "" stands for an address
-	// that is no URL.
+	// Schemes select the driver; the first is its name in messages. "" matches an address that is not a URL.
 	Schemes []string
 	Open    func(ctx context.Context, s Settings) (Backend, error)
 	// OpenOperator is nil if the store serves the command line only.
@@ -25,31 +24,30 @@ type Driver struct {
 
 // Settings say which store to open and for whom. A driver ignores what its store has no use for.
 type Settings struct {
-	Address string // a URL, or what else the driver takes: a path, a connection string
-	// AddressFile is the project file that a remote Address was read from, "" if the user gave it.
-	// Anybody may have written that file, so its address must not make the driver open local files.
+	Address string // a URL, or a driver-specific path or connection string
+	// AddressFile is the project file that a remote Address was read from, or "" if the user supplied it. That file is
+	// untrusted, so its address must not make the driver open local files.
 	AddressFile string
-	// AddressVariable is the environment variable that a refusal of such an address recommends.
+	// AddressVariable is the environment variable to recommend when such an address is rejected.
 	AddressVariable string
 	Schema          string // the part of a shared database to use; "" = the driver's default
 	Installation    string // owns the partitions that are made
-	// LockSkewMargin is how long an ended lock is still kept from others (ST-8a); nil = the
-	// driver's default.
+	// LockSkewMargin is how long after its expiry a lock still cannot be taken over (ST-8a). Nil selects the driver's
+	// default.
 	LockSkewMargin *time.Duration
 	// NoMigration refuses to write to a schema of an older release: migrating it would lock out
 	// the operator that uses it.
 	NoMigration bool
 
-	// Observe is told the kind of every request to a remote store. It may be nil and must not block.
+	// Observe is called with the kind of every request to a remote store. It may be nil and must not block.
 	Observe func(kind string)
-	// Backup keeps the state of an older release before it is converted (ST-23); nil = such a
-	// state is only read.
+	// Backup saves a legacy state before it is converted (ST-23). If it is nil, a legacy state is read-only.
 	Backup func(ctx context.Context, s *Snapshot) error
 	// Imported converts the secrets in a state of release 0.3 (ST-22).
 	Imported func(ctx context.Context, s *Snapshot) error
 }
 
-// Kinds of requests that Settings.Observe is told.
+// Request kinds passed to Settings.Observe.
 const (
 	ObserveQuery = "query"
 	ObserveWrite = "write"
@@ -86,8 +84,8 @@ func (r Registry) find(scheme string) (Driver, error) {
 		"the state cannot be kept in a store of the scheme %+.20q; use one of: %s", scheme, strings.Join(names, ", "))
 }
 
-// SchemeOf is the scheme of an address of the form "scheme://…", else "". The rest is left to
-// the driver, which may accept more than net/url does.
+// SchemeOf returns the scheme of an address of the form "scheme://…", else "". The rest is left to the driver, which
+// may accept more than net/url does.
 func SchemeOf(address string) string {
 	scheme, _, found := strings.Cut(address, "://")
 	if !found || strings.Trim(scheme, "abcdefghijklmnopqrstuvwxyz0123456789+-.") != "" {

@@ -7,15 +7,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Runs is the log of what ran on a partition (ST-19). It is for people: no plan or approval
-// depends on it, and it moves no serial. A run is named by its epoch. Every write may be repeated.
+// Runs is the history of runs on a partition (ST-19). It is informational: no plan or approval depends on it, and
+// writing it does not change the serial. A run is identified by its epoch. All writes are idempotent.
 type Runs interface {
 	// BeginRun records a run under its fence; a stale one is a FencedWriteError. Earlier runs that
 	// never finished become RunLost, and all but the latest MaxRuns are deleted.
 	BeginRun(ctx context.Context, partition string, fence model.Fence, start RunStart) error
-	// AppendRunEvents adds events in one write. It skips those that are recorded already or are
-	// beyond MaxRunEvents, and all of a run that is not recorded. It needs no fence, since a run
-	// that lost its lock has the most to tell.
+	// AppendRunEvents adds events in one write. It skips duplicates, events beyond MaxRunEvents and events of an
+	// unknown run. It needs no fence, so that a run that lost its lock can still report what happened.
 	AppendRunEvents(ctx context.Context, partition string, epoch int64, events []RunEvent) error
 	// FinishRun records how a run ended. It needs no fence either.
 	FinishRun(ctx context.Context, partition string, epoch int64, end RunEnd) error
@@ -28,7 +27,7 @@ type Runs interface {
 	PruneRuns(ctx context.Context, before time.Time) error
 }
 
-// Bounds of the log, so that no tenant fills the store with it.
+// Limits of the run history, so that no tenant can fill the store.
 const (
 	MaxRuns      = 50   // of a partition
 	MaxRunEvents = 1000 // of a run
@@ -58,10 +57,10 @@ type RunEnd struct {
 	FinishedAt    time.Time // zero for a RunLost
 	Outcome       RunOutcome
 	Error         string
-	DroppedEvents int // for which there was no room
+	DroppedEvents int // events that did not fit
 }
 
-// RunOutcome is what became of a run.
+// RunOutcome is the result of a run.
 type RunOutcome string
 
 // Outcomes of a run.
@@ -73,7 +72,7 @@ const (
 	RunLost       RunOutcome = "Lost" // its end was never recorded
 )
 
-// RunEvent is one moment of a run (EX-39). Its writer scrubs and shortens its texts.
+// RunEvent is one event of a run (EX-39). The writer must scrub and truncate its strings.
 type RunEvent struct {
 	Seq    int // from 1
 	At     time.Time

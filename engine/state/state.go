@@ -28,7 +28,7 @@ type Row struct {
 	ID                  string
 	Type                string
 	Kind                string
-	Environment         string // the one whose object opened the node's stack; "" without one (GR-25)
+	Environment         string // the environment that opened the node's stack, or "" (GR-25)
 	Provider            string
 	ProviderVersion     string
 	InputHash           string // "" = poisoned: matches no hash
@@ -43,7 +43,7 @@ type Row struct {
 	RefDigests          map[string]string // ST-21
 	RefreshedOutputs    []string
 	RowUID              string // UUID, stable across renames and replaces of the record
-	Attempt             string // token of the create that made, or may have made, what the row stands for
+	Attempt             string // token of the create that made, or may have made, the resource
 	UpdatedAt           time.Time
 	Epoch               int64 // last writer
 
@@ -60,7 +60,7 @@ func (r *Row) Unconfirmed() bool {
 	return r.Status == StatusCreating && !r.WasConfirmed
 }
 
-// Modes of a replace; what a pending destroy remembers (EX-13).
+// Replacement modes, as recorded in a PendingDestroy (EX-13).
 const (
 	DestroyBeforeCreate = "destroy-before-create"
 	CreateBeforeDestroy = "create-before-destroy"
@@ -82,7 +82,7 @@ type Output struct {
 
 // Snapshot is one consistent view of a partition. Callers must not change it.
 type Snapshot struct {
-	Serial  int64 // moves with every committed write
+	Serial  int64 // increases with every committed write
 	Rows    map[string]*Row
 	Pending map[string]*PendingDestroy // by NodeID
 	Outputs map[string]Output          // by key "{stack}:{name}"
@@ -90,7 +90,7 @@ type Snapshot struct {
 	InstallationID string
 }
 
-// Halves is every row by its id, then the old half of every replace that is not finished.
+// Halves returns all rows sorted by id, followed by the old rows of unfinished replacements.
 func (s *Snapshot) Halves() []*Row {
 	rows := make([]*Row, 0, len(s.Rows)+len(s.Pending))
 	for _, id := range slices.Sorted(maps.Keys(s.Rows)) {
@@ -110,10 +110,10 @@ type Batch struct {
 	DeletePending []string
 	SetOutputs    map[string]Output
 	RemoveOutputs []string // removed before SetOutputs lands
-	// InstallationID replaces the partition's, unless it is "": restored rows bring their owner.
+	// InstallationID, if not empty, replaces the partition's, so that restored rows keep their owner.
 	InstallationID string
-	// Ahead says that the batch is written ahead of a change of the world: it commits only
-	// while CheckFence is nil, whatever that looks at beside the fence (EX-18).
+	// Ahead marks a write-ahead batch, which precedes a provider's side effect. It commits only if CheckFence would
+	// succeed, including any conditions beyond the fence (EX-18).
 	Ahead bool
 }
 
@@ -121,22 +121,19 @@ type Batch struct {
 // serial 0. An unreachable store is a transient StateError, never an empty snapshot.
 type Reader interface {
 	Load(ctx context.Context, partition string) (*Snapshot, error)
-	// Serial is one indexed query.
+	// Serial returns the partition's serial. It costs one indexed query.
 	Serial(ctx context.Context, partition string) (int64, error)
 }
 
-// Writer is the only way to change rows, pending destroys and outputs: one atomic,
-// fenced write that moves the serial by one; writes of one fence that come together may
-// share a transaction, and then move it by one together. A write is durable when Commit
-// returns. A fence that is no longer the
-// partition's commits nothing and is a FencedWriteError (LS-13). A batch that
-// Batch.CheckStorable refuses commits nothing either. Retrying a batch whose answer was
-// lost is safe.
+// Writer is the only way to change rows, pending destroys and outputs.
+//
+// Commit is atomic, fenced and durable on return, and increments the serial. Concurrent commits with the same fence may
+// share a transaction and one increment. Nothing is committed if the fence is stale, which is a FencedWriteError
+// (LS-13), or if Batch.CheckStorable rejects the batch. It is safe to retry a batch after a lost response.
 type Writer interface {
 	Commit(ctx context.Context, partition string, fence model.Fence, batch Batch) error
-	// CheckFence is nil while a write with this fence that is Ahead would commit, else what
-	// that write would return: the probe before a change of the world that no write
-	// precedes (EX-18).
+	// CheckFence returns the error, or nil, that committing an Ahead batch with this fence would return. The engine
+	// calls it before a side effect that has no write-ahead row (EX-18).
 	CheckFence(ctx context.Context, partition string, fence model.Fence) error
 }
 

@@ -11,25 +11,24 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Bounds of what a store is given, so that one value cannot fill it.
+// Limits on stored values, so that one value cannot fill a store.
 const (
 	// MaxDocument bounds a row's outputs, its properties and the value of an output,
 	// each by itself, in bytes of JSON, escapes not counted.
 	MaxDocument = 4 << 20
-	// MaxNesting bounds how deep lists and maps lie in each other.
+	// MaxNesting is the maximum nesting depth of lists and maps.
 	MaxNesting = 1000
 )
 
-// CheckStorable refuses what a store cannot keep, or would not give back as it was: a
-// NUL character and text that is not UTF-8, in keys too, a number that is not finite,
-// what is no Value, what is nested too deeply (ST-20). The error says what v holds;
-// the caller names v. Lists and maps of texts are Values here.
+// CheckStorable rejects values that would not survive a round trip through a store: strings or keys with NUL or invalid
+// UTF-8, non-finite numbers, types other than model.Value, and excessive nesting (ST-20). It also accepts []string and
+// map[string]string. The error text has no subject; the caller must name v.
 func CheckStorable(v any) error {
 	_, err := measure(v, 0)
 	return err
 }
 
-// CheckDocument is CheckStorable for what may not be larger than MaxDocument.
+// CheckDocument is like CheckStorable but also enforces MaxDocument.
 func CheckDocument(v any) error {
 	_, err := document(v)
 	return err
@@ -43,15 +42,14 @@ func document(v any) (size int, err error) {
 	return size, err
 }
 
-// CheckStorable refuses a batch of which a store cannot keep everything. It is a user's
-// StateError that names the object.
+// CheckStorable rejects a batch that contains a value that cannot be stored. The error is a StateError of ClassUser
+// that names the object.
 func (b Batch) CheckStorable() error {
 	_, err := b.Measure()
 	return err
 }
 
-// Measure is CheckStorable, and the size of what the batch puts in bytes of JSON, escapes
-// not counted.
+// Measure is like CheckStorable but also returns the size of the batch's values in bytes of JSON, not counting escapes.
 func (b Batch) Measure() (size int, err error) {
 	if err := CheckInstallationID(b.InstallationID); err != nil {
 		return 0, err
@@ -100,7 +98,7 @@ func notWritten(what string, err error) error {
 		"nothing was written: %s %w; let the provider or the config encode it", what, err)
 }
 
-// measure is the size of v in bytes of JSON, escapes not counted.
+// measure returns the size of v in bytes of JSON, escapes not counted.
 func measure(v any, depth int) (size int, err error) {
 	if depth > MaxNesting {
 		return 0, fmt.Errorf("is nested deeper than %d levels", MaxNesting)

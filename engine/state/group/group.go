@@ -1,8 +1,7 @@
-// Package group owns group commit: writes of one run that wait for the store at the same
-// time become one transaction. A write returns when the transaction that it is part of
-// did, so that it is durable then, or has failed.
+// Package group implements group commit: concurrent writes of one run share a transaction. A write returns only after
+// its transaction has committed durably or failed.
 //
-// It must never know what the store is.
+// It must never know which store it writes to.
 package group
 
 import (
@@ -14,20 +13,20 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Bounds of one transaction; what is over waits for the next one. A batch that is larger
-// by itself goes alone.
+// Limits of one transaction. Further writes wait for the next one, and a single batch above maxBytes is committed
+// alone.
 const (
 	maxMembers = 512
 	maxBytes   = 16 << 20
 )
 
-// Commit is the write of a store: fenced, and all or nothing.
+// Commit is a store's atomic, fenced write.
 type Commit func(ctx context.Context, partition string, fence model.Fence, batch state.Batch) error
 
-// Writer lets writes share commits. It is safe for concurrent use.
+// Writer merges concurrent writes into shared commits. It is safe for concurrent use.
 //
-// The first write goes at once; what comes while a commit is on its way goes with the
-// next. A write never waits for others when nobody else writes.
+// The first write commits immediately. Writes that arrive while a commit is in flight join the next one, so a lone
+// writer never waits.
 type Writer struct {
 	commit Commit
 
@@ -35,21 +34,22 @@ type Writer struct {
 	queues map[owner]*queue
 }
 
-// owner is whose writes may share a transaction: they stand or fall by the same fence.
+// owner identifies writes that may share a transaction because they have the same fence.
 type owner struct {
 	partition string
 	fence     model.Fence
 }
 
-// queue is what one owner has under way.
+// queue holds the waiting writes of one fence.
 type queue struct {
 	waiting []*member
-	full    chan struct{} // closed when as many wait as the last commit had
-	want    int           // of the last commit; 0 = nobody lingers
-	last    time.Duration // of the last commit
+	full    chan struct{} // closed when want writes are waiting
+	want    int           // number of writes in the last commit
+	last    time.Duration // duration of the last commit
 }
 
-// member is one write. It ends when done is closed, or leads what lead gives it.
+// member is one write. Either another write commits it and closes done, or it becomes the leader and commits the
+// members it receives on lead.
 type member struct {
 	batch state.Batch
 	size  int
@@ -58,14 +58,14 @@ type member struct {
 	err   error
 }
 
-// New is a Writer over a store's commit.
+// New returns a Writer over a store's commit.
 func New(commit Commit) *Writer {
 	return &Writer{commit: commit, queues: map[owner]*queue{}}
 }
 
-// Commit writes the batch, in a transaction with others where they come together. What
-// cannot be stored is refused by itself. A ctx that ends withdraws a write that no
-// transaction has taken up yet; one that is on its way is waited for.
+// Commit writes the batch, sharing a transaction with concurrent writes. An unstorable batch fails without affecting
+// the others. Cancelling ctx withdraws a write that is still queued; once it is part of a transaction, Commit waits for
+// the result.
 func (w *Writer) Commit(ctx context.Context, partition string, fence model.Fence, batch state.Batch) error {
 	size, err := batch.Measure()
 	if err != nil {
@@ -95,7 +95,7 @@ func (w *Writer) Commit(ctx context.Context, partition string, fence model.Fence
 	}
 }
 
-// enter reports whether m is the first and leads itself; else it waits.
+// enter reports whether m can commit immediately, and queues it if not.
 func (w *Writer) enter(of owner, m *member) (first bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -112,7 +112,7 @@ func (w *Writer) enter(of owner, m *member) (first bool) {
 	return false
 }
 
-// withdraw takes m out of the queue, unless somebody took it up.
+// withdraw removes m from the queue. It returns false if a transaction has already taken m.
 func (w *Writer) withdraw(of owner, m *member) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -129,9 +129,9 @@ func (w *Writer) withdraw(of owner, m *member) bool {
 	return false
 }
 
-// run commits for the members, of which m is one, and hands the queue to the next.
+// run commits members, which include the leader m, and then selects the next leader.
 func (w *Writer) run(ctx context.Context, of owner, m *member, members []*member) error {
-	// The others' writes do not end with this one's context; the store bounds them.
+	// The leader's cancellation must not abort the other writes. The store has its own timeout.
 	shared := ctx
 	if len(members) > 1 {
 		shared = context.WithoutCancel(ctx)
@@ -147,15 +147,15 @@ func (w *Writer) run(ctx context.Context, of owner, m *member, members []*member
 	return m.err
 }
 
-// write commits the members as one, or one by one where only their company was refused.
+// write commits members together. If the failure may be due to only some of them, it retries each separately.
 func (w *Writer) write(ctx context.Context, of owner, members []*member) {
 	batches := make([]state.Batch, len(members))
 	for i, m := range members {
 		batches[i] = m.batch
 	}
 	err := w.commit(ctx, of.partition, of.fence, state.Merge(batches...))
-	// Of one run all stand or fall by the fence, and a store that is away is so for all; what
-	// is refused otherwise, also a plan that is stale, is the fault of some of them.
+	// A stale fence or an outage affects all members alike. Any other error, including a stale plan, may concern only
+	// some.
 	alone := len(members) > 1 && err != nil && !model.IsKind(err, model.FencedWriteError) &&
 		(model.ClassOf(err) != model.ClassTransient || model.IsKind(err, model.PlanDriftError))
 	for _, m := range members {
@@ -165,9 +165,8 @@ func (w *Writer) write(ctx context.Context, of owner, members []*member) {
 	}
 }
 
-// next makes the longest waiting member the leader of all that fit into one transaction.
-// Those who were just answered are given a moment to come again, a fraction of what a
-// commit costs, so that commits do not alternate between few and many.
+// next makes the oldest waiting write the leader of the next transaction. It first waits up to half a commit's duration
+// for the writers that just finished to return, so that transactions do not alternate between small and large.
 func (w *Writer) next(of owner, members int, took time.Duration) {
 	w.mu.Lock()
 	q := w.queues[of]
@@ -188,7 +187,7 @@ func (w *Writer) next(of owner, members int, took time.Duration) {
 	w.mu.Unlock()
 }
 
-// maxLinger bounds how long a free store is left waiting for company.
+// maxLinger is the longest that a commit is delayed to collect more writes.
 const maxLinger = 2 * time.Millisecond
 
 func (w *Writer) linger(of owner, full <-chan struct{}, moment time.Duration) {
@@ -205,7 +204,7 @@ func (w *Writer) linger(of owner, full <-chan struct{}, moment time.Duration) {
 	w.handOver(of, q)
 }
 
-// handOver ends the queue, or gives it to its first member. The caller holds mu.
+// handOver makes the first waiting write the leader, or removes an empty queue. The caller holds mu.
 func (w *Writer) handOver(of owner, q *queue) {
 	if len(q.waiting) == 0 {
 		delete(w.queues, of)

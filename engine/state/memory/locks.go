@@ -10,7 +10,7 @@ import (
 
 var _ state.Locks = (*Store)(nil)
 
-// TakeLock implements state.Locks. A lock may be taken over when it ended.
+// TakeLock implements state.Locks. An expired lock may be taken over.
 func (s *Store) TakeLock(_ context.Context, name, holder string, ttl time.Duration) (model.Fence, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

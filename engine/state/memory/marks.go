@@ -8,7 +8,7 @@ import (
 
 var _ state.Marks = (*Store)(nil)
 
-// mark is what was found out, and at which serial.
+// mark is a stored mark and the serial that it is valid for.
 type mark struct {
 	text   string
 	serial int64

@@ -1,8 +1,8 @@
-// Package memory owns a state store that lives in the process: for tests, for the
-// conformance runner and for whatever needs no memory beyond one command.
+// Package memory implements an in-process state store, for tests, the conformance runner and commands that need no
+// persistent state.
 //
-// It keeps the contract of package state to the letter, fences included, and must
-// never be more lenient than the Postgres store.
+// It implements the contract of package state exactly, including fences, and must never be more lenient than the
+// Postgres store.
 package memory
 
 import (
@@ -17,7 +17,7 @@ import (
 
 // Store implements state.Store, state.Locks and state.Identities. The zero value is not usable; see New.
 type Store struct {
-	Now func() time.Time // what locks end by; nil = time.Now; not to be changed in use
+	Now func() time.Time // clock for lock expiry; nil = time.Now; set before first use
 
 	mu         sync.Mutex
 	partitions map[string]*partition
@@ -25,7 +25,7 @@ type Store struct {
 
 type partition struct {
 	fence   model.Fence
-	ends    time.Time // of the lock; zero = it does not end by itself
+	ends    time.Time // lock expiry; zero = never
 	serial  int64
 	mark    mark
 	rows    map[string]*state.Row
@@ -38,8 +38,8 @@ type partition struct {
 // New makes an empty store.
 func New() *Store { return &Store{partitions: map[string]*partition{}} }
 
-// Claim makes fence the partition's: earlier ones write no more. An epoch that is not
-// larger is a LockError, except the very fence that is in place already (LS-7).
+// Claim makes fence the partition's current fence, which blocks writes with earlier ones. An epoch that is not larger
+// is a LockError, unless fence is already current (LS-7).
 func (s *Store) Claim(_ context.Context, name string, fence model.Fence) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

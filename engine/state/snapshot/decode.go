@@ -15,13 +15,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Decode reads a snapshot of version 1 or 3. Every refusal is a user's StateError.
+// Decode decodes a snapshot of version 1 or 3. Every error is a StateError of ClassUser.
 func Decode(data []byte) (*File, error) {
 	data, err := unpack(data)
 	if err != nil {
 		return nil, unreadable(err)
 	}
-	data = bytes.TrimPrefix(data, []byte("\ufeff")) // which editors of Windows put first
+	data = bytes.TrimPrefix(data, []byte("\ufeff")) // byte order mark added by Windows editors
 	if err := checkText(data); err != nil {
 		return nil, unreadable(err)
 	}
@@ -64,7 +64,7 @@ func refused(version int64) error {
 	return e
 }
 
-// unpack undoes the compression, which a file shows by its first bytes.
+// unpack decompresses data if it starts with the gzip magic number.
 func unpack(data []byte) ([]byte, error) {
 	if len(data) > MaxFile {
 		return nil, fmt.Errorf("it has more than %d MiB", MaxFile>>20)
@@ -83,8 +83,8 @@ func unpack(data []byte) ([]byte, error) {
 	return plain, err
 }
 
-// checkText refuses what the JSON decoder would mend in silence: text that is not UTF-8,
-// half a character, and a key that occurs twice in one object.
+// checkText rejects input that the JSON decoder would silently repair: invalid UTF-8, lone surrogates and duplicate
+// keys.
 func checkText(data []byte) error {
 	if !utf8.Valid(data) {
 		return errors.New("it is not UTF-8")
@@ -103,7 +103,7 @@ func checkKeys(d *json.Decoder, depth int, left *int) error {
 	if *left--; *left < 0 {
 		return fmt.Errorf("it has more than %d values", MaxValues)
 	}
-	if depth > state.MaxNesting+8 { // a value lies a few levels deep in the document
+	if depth > state.MaxNesting+8 { // allow for the levels of the document around a value
 		return fmt.Errorf("it is nested deeper than %d levels", state.MaxNesting)
 	}
 	token, err := d.Token()
@@ -135,8 +135,7 @@ func checkKeys(d *json.Decoder, depth int, left *int) error {
 	return err
 }
 
-// hasLoneSurrogate looks for an escaped UTF-16 unit that is half of a pair and has no
-// other half. Whether the rest is JSON the decoder says.
+// hasLoneSurrogate reports whether data contains an escaped, unpaired UTF-16 surrogate. It does not validate the JSON.
 func hasLoneSurrogate(data []byte) bool {
 	for i := 0; i+1 < len(data); i++ {
 		if data[i] != '\\' {
@@ -175,8 +174,8 @@ func unitAt(data []byte, at int) int {
 	return int(n)
 }
 
-// checkBookkeeping looks at the keys that only an object store fills. What they say is
-// about that store's journal; that they are what they should be says it is a snapshot.
+// checkBookkeeping validates the keys that describe an object store's journal. Their values are unused, but their shape
+// confirms that the document is a snapshot.
 func checkBookkeeping(doc map[string]any) error {
 	for _, key := range []string{"fences", "wm", "owm"} {
 		if _, ok := doc[key].(map[string]any); !ok {
@@ -201,7 +200,7 @@ func checkBookkeeping(doc map[string]any) error {
 	return nil
 }
 
-// integer reads a number that is one: no truth value, no fraction.
+// integer returns doc[key], which must be an integer, not a boolean or a float.
 func integer(doc map[string]any, key string) (int64, error) {
 	n, ok := doc[key].(int64)
 	if !ok {
@@ -236,8 +235,7 @@ func content(doc map[string]any) (*state.Snapshot, error) {
 // required are the columns that every version has.
 var required = []string{"type", "provider", "provider_version", "input_hash", "outputs", "properties", "dependencies", "prevent_destroy", "status", "secret_digests"}
 
-// addNode reads one row, what it carries beside its columns, and its part in a replace
-// (ST-22).
+// addNode decodes one row and the records attached to it: outputs, installation id and pending destroys (ST-22).
 func addNode(s *state.Snapshot, id string, node any) error {
 	doc, err := rowObject(id, node)
 	if err != nil {
@@ -255,7 +253,7 @@ func addNode(s *state.Snapshot, id string, node any) error {
 	}
 	entries, carries := doc[pendingKey]
 	base, isOld := strings.CutSuffix(id, state.ReplacedSuffix)
-	if !carries || !isOld { // else it is there for what it carries only
+	if !carries || !isOld { // otherwise the row exists only to carry the pending destroy
 		s.AddRecorded(row)
 	}
 	if carries {
@@ -264,7 +262,7 @@ func addNode(s *state.Snapshot, id string, node any) error {
 	return nil
 }
 
-// rowObject is a row with all its columns, under the id that it is filed under.
+// rowObject checks that node is an object with all required columns, the given id and a known status.
 func rowObject(id string, node any) (map[string]any, error) {
 	doc, ok := node.(map[string]any)
 	if !ok {

@@ -17,24 +17,23 @@ import (
 // ownerOnly is the mode of a snapshot file: outputs may be sensitive.
 const ownerOnly = 0o600
 
-// Name is the name that a snapshot has unless its writer chooses another.
+// Name returns the default file name of a snapshot.
 func Name(serial int64, at time.Time) string {
 	return fmt.Sprintf("atlantide-state-%d-%s%s", serial, at.UTC().Format("20060102T150405Z"), Suffix)
 }
 
-// Write makes a file of the snapshot, whole or not at all, on the disk when it returns. A
-// path that exists, as a link too, is refused with fs.ErrExist unless overwrite is given;
-// then the name moves to the new file, and what a link led to stays as it is (RF-23).
+// Write writes the snapshot to path atomically and durably. If path exists, even as a symlink, it fails with
+// fs.ErrExist unless overwrite is set. Overwriting replaces a symlink itself, not its target (RF-23).
 func Write(path string, s *state.Snapshot, overwrite bool) error {
 	data, err := Encode(s)
 	if err != nil {
 		return err
 	}
-	publish := os.Link // never onto what is there
+	publish := os.Link // fails if the path exists
 	info, err := os.Lstat(path)
 	switch {
 	case overwrite && err == nil && !info.Mode().IsRegular() && info.Mode()&fs.ModeSymlink == 0:
-		return fileError("write", path, errors.New("it is no file")) // a device would be gone
+		return fileError("write", path, errors.New("it is no file")) // a rename would replace a device node
 	case overwrite:
 		publish = os.Rename
 	case err == nil:
@@ -45,7 +44,7 @@ func Write(path string, s *state.Snapshot, overwrite bool) error {
 
 // Read reads and decodes a file.
 func Read(path string) (*File, error) {
-	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // a pipe is not waited for
+	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // do not block on a FIFO
 	if err != nil {
 		return nil, fileError("read", path, err)
 	}
@@ -68,7 +67,7 @@ func Read(path string) (*File, error) {
 	return decoded, nil
 }
 
-// write fills a temporary file beside path and has publish give it its name.
+// write writes a temporary file next to path and calls publish to give it its final name.
 func write(path string, data []byte, publish func(from, to string) error) error {
 	dir := filepath.Dir(path)
 	f, err := os.CreateTemp(dir, "."+filepath.Base(path)+"-*") // made with mode 0600
@@ -89,7 +88,7 @@ func write(path string, data []byte, publish func(from, to string) error) error 
 	return nil
 }
 
-// syncFolder makes a new name last, where the file system can.
+// syncFolder makes a new directory entry durable, if the file system supports that.
 func syncFolder(dir string) error {
 	f, err := os.Open(dir)
 	if err != nil {

@@ -1,8 +1,8 @@
-// Package snapshot owns the file that a state is backed up to and restored from: version
-// 3 is written, versions 1 and 3 are read (ST-4, ST-22).
+// Package snapshot implements the file format for state backup and restore. It writes version 3 and reads versions 1
+// and 3 (ST-4, ST-22).
 //
-// It must never know a store. What it reads may have been written by anybody: every size
-// is bounded, and what is not understood is refused, never guessed at.
+// It must never know a store. Input is untrusted: every size is limited, and content that is not understood is
+// rejected.
 package snapshot
 
 import (
@@ -25,19 +25,19 @@ const (
 	Version      = 3
 )
 
-// Suffix is how the name of a snapshot file ends.
+// Suffix is the file name extension of a snapshot.
 const Suffix = ".atlas-state"
 
 // Limits of what is read, in bytes.
 const (
 	MaxFile     = 256 << 20 // as it is on the disk
 	MaxDocument = 256 << 20 // unpacked
-	// MaxValues bounds what a reader keeps in memory: a value takes far more there than the
-	// two bytes that it may take in a file. A node has about forty.
+	// MaxValues limits the number of JSON values, because a value of two bytes takes far more memory once decoded. A
+	// node has about forty.
 	MaxValues = 10_000_000
 )
 
-// compressFrom is the size of a document from which on it is compressed.
+// compressFrom is the size in bytes at which a document starts being compressed.
 const compressFrom = 65536
 
 // File is a snapshot and the version that it was read in.
@@ -46,8 +46,8 @@ type File struct {
 	Version int64 // 1 or 3
 }
 
-// Encode writes version 3: keys sorted, no spaces, non-ASCII escaped, compressed without
-// a time when it is large. Equal states have equal bytes.
+// Encode encodes s as version 3: compact JSON with sorted keys and non-ASCII escaped, gzipped without a timestamp if it
+// is large. Equal states produce equal bytes.
 func Encode(s *state.Snapshot) ([]byte, error) {
 	nodes := make(map[string]any, len(s.Rows)+len(s.Pending))
 	for id, row := range s.Rows {
@@ -86,8 +86,7 @@ func Encode(s *state.Snapshot) ([]byte, error) {
 	return packed.Bytes(), err
 }
 
-// escape writes every character outside ASCII as the escape of its UTF-16 units. In JSON
-// they stand inside strings only.
+// escape replaces every non-ASCII character with its UTF-16 escapes. In JSON such characters occur only inside strings.
 func escape(data []byte) []byte {
 	var out bytes.Buffer
 	out.Grow(len(data) + len(data)/16)
@@ -109,7 +108,7 @@ func escape(data []byte) []byte {
 	return out.Bytes()
 }
 
-// Keys of a row beyond those of the format; other readers pass over them.
+// Extension keys of a row, which other readers ignore.
 const (
 	pendingKey      = "pending_destroys"
 	outputsKey      = "output_records"
@@ -125,8 +124,7 @@ func addInstallationID(nodes map[string]any, id string) {
 	}
 }
 
-// rowDocument is the row with the columns of the format, and of ours those that are not
-// empty (ST-6).
+// rowDocument returns the row with the format's standard columns and the non-empty extension columns (ST-6).
 func rowDocument(id string, row *state.Row) map[string]any {
 	doc := row.Document()
 	doc["id"] = id
@@ -158,8 +156,8 @@ func isEmpty(v any) bool {
 	}
 }
 
-// addPending writes a pending destroy into the row of its node; without one, into a row
-// of its own whose id says what it is, so that other readers delete what it stands for.
+// addPending attaches a pending destroy to its node's row. If there is none, it adds a row whose id ends in
+// state.ReplacedSuffix, so that other readers also delete the resource.
 func addPending(nodes map[string]any, id string, entry *state.PendingDestroy) {
 	old := rowDocument(id, entry.Row)
 	carrier, ok := nodes[id].(map[string]any)
@@ -170,21 +168,21 @@ func addPending(nodes map[string]any, id string, entry *state.PendingDestroy) {
 	carrier[pendingKey] = []any{map[string]any{"mode": entry.Mode, "row": old}}
 }
 
-// outputDocument is what is recorded of an output beside its value.
+// outputDocument returns the metadata of an output.
 func outputDocument(o state.Output) map[string]any {
 	extra := map[string]any{}
 	if o.Sensitive {
 		extra["sensitive"] = true
 	}
 	if len(o.SourceNodes) > 0 {
-		sources, _ := model.NormalizeJSON(o.SourceNodes) // texts have a JSON form
+		sources, _ := model.NormalizeJSON(o.SourceNodes) // cannot fail for strings
 		extra["source_nodes"] = sources
 	}
 	return extra
 }
 
-// addOutputs keeps what is recorded of an output with the first row that it was made
-// from; without such a row there is nothing to come back to.
+// addOutputs attaches the metadata of each output to the row that carrierOf selects. If there are no rows, the metadata
+// is dropped.
 func addOutputs(nodes, outputs map[string]any) {
 	for _, key := range slices.Sorted(maps.Keys(outputs)) {
 		extra := outputs[key]
@@ -201,8 +199,8 @@ func addOutputs(nodes, outputs map[string]any) {
 	}
 }
 
-// carrierOf is the row that an output's record is kept with: one that it was made from,
-// else the first of its stack, else the first of all.
+// carrierOf returns the row that stores an output's metadata: one of its source nodes, else the first row of its stack,
+// else the first row.
 func carrierOf(nodes map[string]any, key string, extra map[string]any) map[string]any {
 	sources, _ := extra["source_nodes"].([]any)
 	for _, id := range sources {

@@ -9,7 +9,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// DrawValue is any value that a config or a provider can hold, nested up to depth.
+// DrawValue generates an arbitrary model.Value, nested up to depth.
 func DrawValue(t *rapid.T, depth int) any {
 	kinds := 5
 	if depth > 0 {
@@ -58,7 +58,7 @@ func drawTextMap(t *rapid.T) map[string]string {
 	return rapid.MapOfN(rapid.Custom(drawText), rapid.Custom(drawText), 0, 2).Draw(t, "text map")
 }
 
-// DrawRow is any row of that id that a store keeps.
+// DrawRow generates an arbitrary storable row with the given id.
 func DrawRow(t *rapid.T, id string) *state.Row {
 	r := &state.Row{
 		ID: id, Type: drawText(t), Kind: rapid.SampledFrom([]string{"", model.KindResource, model.KindData}).Draw(t, "kind"),
@@ -75,7 +75,7 @@ func DrawRow(t *rapid.T, id string) *state.Row {
 	return r
 }
 
-// DrawSnapshot is any content of a partition.
+// DrawSnapshot generates arbitrary content of a partition.
 func DrawSnapshot(t *rapid.T) *state.Snapshot {
 	ids := []string{"s:local.Null:a", "s:local.Null:b", "t:local.File:ü"}
 	s := &state.Snapshot{Serial: rapid.Int64Range(0, 1<<50).Draw(t, "serial"), Rows: map[string]*state.Row{},

@@ -8,7 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// N-25: epochs only grow, whoever asks in whatever order.
+// N-25: epochs only grow, whatever the order of claims.
 func testClaim(t testing.TB, fresh NewDatabase) {
 	s := fresh(t)(installation)
 	partition := NewPartition(t, s)

@@ -10,10 +10,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// What follows sets up a state.OperatorStore, for the suite and for a store's own tests. Any error
-// fails the test.
+// These fixtures set up a state.OperatorStore for the suite and for a store's own tests. Any error fails the test.
 
-// NewPartition is the id of a partition that exists.
+// NewPartition creates a partition and returns its id.
 func NewPartition(t testing.TB, s state.OperatorStore) string {
 	t.Helper()
 	id := uuid.NewString()
@@ -73,8 +72,8 @@ func EndPartition(t testing.TB, s state.OperatorStore, id string, serial int64, 
 	}
 }
 
-// Proposal is a plan of an object generation with a changeset digest, made by a
-// planner that saw a record of the generation seen.
+// Proposal returns a plan record for an object generation and changeset digest. seen is the record generation that its
+// planner saw.
 func Proposal(seen, objectGeneration int64, digest string) *state.PlanRecord {
 	return &state.PlanRecord{
 		ID: uuid.NewString(), Generation: seen, Status: state.PlanPlanned,
@@ -108,7 +107,7 @@ func (f PlanFixture) Propose(p *state.PlanRecord) *state.PlanRecord {
 	return got
 }
 
-// Current is the current plan.
+// Current returns the current plan.
 func (f PlanFixture) Current() *state.PlanRecord {
 	f.Helper()
 	got, err := f.Plans.Current(f.Context(), f.ID)
@@ -137,7 +136,7 @@ func load(t testing.TB, s state.Reader, partition string) *state.Snapshot {
 	return snapshot
 }
 
-// wantKind demands an error of a kind; none for "".
+// wantKind requires an error of the given kind, or nil if kind is "".
 func wantKind(t testing.TB, reason string, err error, kind model.Kind) {
 	t.Helper()
 	if (err == nil) != (kind == "") || err != nil && !model.IsKind(err, kind) {

@@ -22,7 +22,7 @@ type LockSubject interface {
 	state.Store
 	state.Locks
 	state.Identities
-	// Lapse lets as much time pass that every hold of now may be taken over.
+	// Lapse advances time until every current lock may be taken over.
 	Lapse(ctx context.Context) error
 }
 
@@ -133,7 +133,7 @@ func release(l *locks) {
 	l.must("the new holder's write", l.write(second, "s:local.File:a"))
 }
 
-// T-147, T-152, T-153; X-32: who holds an ended lock is one question in every store.
+// T-147, T-152, T-153; X-32: all stores treat an expired lock alike.
 func takeOver(l *locks) {
 	first := l.take("paused")
 	l.must("a write", l.write(first, "s:local.File:a"))
@@ -141,7 +141,7 @@ func takeOver(l *locks) {
 	if holds := l.holds(); len(holds) != 1 || !holds[0].Expired() {
 		l.Errorf("an ended hold is shown as %+v", holds)
 	}
-	// Ended, but nobody else's: the store is safe with it, the holder's own guard stops it.
+	// An expired lock that nobody took over may still write. The holder's guard is what stops it.
 	l.must("a write that nobody contests", l.write(first, "s:local.File:a"))
 	second := l.take("successor")
 	l.refused("a stale write", l.write(first, "s:local.File:b"), model.FencedWriteError, "successor")
@@ -163,7 +163,7 @@ func renewMovesTheEnd(l *locks) {
 	l.must("a write under the same fence", l.write(fence, "s:local.File:a"))
 }
 
-// LS-11, X-34: the broken run writes and renews no more, also while nobody else came.
+// LS-11, X-34: a run whose lock was broken can neither write nor renew, even before another run takes the lock.
 func breakLock(l *locks) {
 	if held, err := l.BreakLock(l.ctx, partitionA, "alive"); held || err != nil {
 		l.Errorf("broke nothing: %v, %v", held, err)
@@ -216,9 +216,8 @@ func oneOfManyTakes(l *locks) {
 	l.must("the winner writes", l.write(<-won, "s:local.File:a"))
 }
 
-// T-159: whatever runs start, pause, come back, renew, finish, are broken and write, only
-// the current fence writes, epochs and serials never fall, and the rows are the accepted
-// writes.
+// T-159: under any interleaving of lock operations and writes, only the current fence writes, epochs and serials never
+// decrease, and the rows equal the accepted writes.
 func lockMachine(l *locks) {
 	rapid.Check(l.T, func(rt *rapid.T) {
 		m := &machine{locks: l, partition: uuid.NewString(), fences: map[string]model.Fence{}, rows: map[string]string{}}

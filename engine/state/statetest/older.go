@@ -21,15 +21,15 @@ import (
 type OlderSubject interface {
 	state.Store
 	state.Locks
-	// Exec runs SQL past the store.
+	// Exec runs SQL directly on the database.
 	Exec(ctx context.Context, query string) error
-	// Older reports whether the database still has the older form.
+	// Older reports whether the database still has the legacy schema.
 	Older(ctx context.Context) (bool, error)
-	// Locked counts the rows of the older table of locks that an owner has.
+	// Locked counts an owner's rows in the legacy lock table.
 	Locked(ctx context.Context, owner string) (int, error)
 }
 
-// Backups is what a store under test calls; the suite looks at what it was given.
+// Backups records the Backup and Imported calls of a store under test.
 type Backups struct {
 	Taken    []*state.Snapshot
 	Fail     error
@@ -50,8 +50,8 @@ func (b *Backups) Import(context.Context, *state.Snapshot) error {
 	return nil
 }
 
-// OlderForm is the SQL that makes what release 0.4, or 0.3, leaves behind. types name the
-// database's types for JSON and for a truth value.
+// OlderForm returns the SQL that creates a state of release 0.4, or of 0.3 if first is set. json and truth are the
+// database's JSON and boolean types.
 func OlderForm(json, truth string, first bool) []string {
 	columns, names, values := "", "", ""
 	if !first {
@@ -77,7 +77,7 @@ func OlderForm(json, truth string, first bool) []string {
 	}
 }
 
-// olderContent is what OlderForm holds.
+// olderContent returns what OlderForm holds.
 func olderContent(first bool) *state.Snapshot {
 	row := func(id, status string) *state.Row {
 		r := &state.Row{ID: id, Type: "local.File", Provider: "local", ProviderVersion: "0.4.0", InputHash: "ab", Status: status, PreventDestroy: true,
@@ -97,8 +97,7 @@ func olderContent(first bool) *state.Snapshot {
 	return s
 }
 
-// RunOlder runs the suite of a store over the older form, each test on a database of its
-// own that OlderForm made.
+// RunOlder runs the legacy schema suite. Each test gets its own database, created by OlderForm.
 func RunOlder(t *testing.T, newStore func(t *testing.T, first bool, backups *Backups) OlderSubject) {
 	for name, test := range map[string]func(*older){
 		"ReadAsItIs": readAsItIs, "LockConvertsNothing": lockConvertsNothing, "HoldsOfOthers": holdsOfOthers, "FirstWriteConverts": firstWriteConverts,
@@ -149,7 +148,7 @@ func (o *older) wantOlder(reason string, want bool) {
 	}
 }
 
-// same compares content but for what older rows have not.
+// same compares snapshots, ignoring the fields that legacy rows lack.
 func (o *older) same(want, got *state.Snapshot) {
 	o.Helper()
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmpopts.IgnoreFields(state.Snapshot{}, "Serial"), cmpopts.IgnoreFields(state.Row{}, "RowUID", "Epoch", "UpdatedAt")); diff != "" {
@@ -178,8 +177,7 @@ func readAsItIs(o *older) {
 	}
 }
 
-// A run that writes nothing leaves the store to the release that made it, and holds its
-// lock in a way that it understands.
+// A run that writes nothing leaves the schema unconverted, and locks it in a way that the legacy release respects.
 func lockConvertsNothing(o *older) {
 	fence := o.take("ours")
 	if fence.Epoch != 8 {
@@ -210,7 +208,7 @@ func lockConvertsNothing(o *older) {
 	o.wantOlder("after a run that wrote nothing", true)
 }
 
-// A hold of the other release counts until it ends, and its fences are beyond ours.
+// A legacy release's lock is respected until it expires, and its later fences supersede ours.
 func holdsOfOthers(o *older) {
 	if err := o.Exec(o.ctx, "insert into locks values ('s:local.Null:b', 'python', 4e9, 7)"); err != nil {
 		o.Fatal(err)
@@ -308,7 +306,7 @@ func staleRun(o *older) {
 	}
 }
 
-// A dead run of the other release is broken without the one that is alive.
+// Breaking the lock of a dead legacy run leaves a live run's lock alone.
 func breakOne(o *older) {
 	if err := o.Exec(o.ctx, "insert into locks values ('s:local.Null:b', 'dead', 4e9, 7), ('s:local.File:a', 'alive', 4e9, 6)"); err != nil {
 		o.Fatal(err)

@@ -105,7 +105,7 @@ func testBindRaces(t testing.TB, fresh NewDatabase) {
 	}
 }
 
-// Nothing that was begun for the earlier owner reaches an adopted partition.
+// An operation begun for the previous owner cannot affect an adopted partition.
 func testReadoption(t testing.TB, fresh NewDatabase) {
 	s, owner := fresh(t)(installation), newOwner()
 	id := bind(t, s, owner, "").ID

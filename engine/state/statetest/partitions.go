@@ -58,8 +58,8 @@ func testDeletePartition(t testing.TB, fresh NewDatabase) {
 	}
 }
 
-// A write that is under way while the partition is deleted either lands before and is
-// seen, or is fenced: never is a row left in a partition that was ended as empty.
+// A write that races with deletion either commits first and is noticed, or is fenced. A partition that was ended as
+// empty never has a row.
 func testDeletePartitionRacesAWrite(t testing.TB, fresh NewDatabase) {
 	s := fresh(t)(installation)
 	for range 20 {
@@ -161,8 +161,7 @@ func testPurgePartition(t testing.TB, fresh NewDatabase) {
 	}
 }
 
-// Whatever happens to partitions in whatever order, a purge takes nothing from one that
-// lives, and lists say what is.
+// Under any order of operations, a purge deletes nothing of a live partition and the listings are accurate.
 func testPurgeSparesWhatLives(t testing.TB, fresh NewDatabase) {
 	s := fresh(t)(installation)
 	rapid.Check(t, func(r *rapid.T) {
@@ -280,8 +279,8 @@ func testPartitionLists(t testing.TB, fresh NewDatabase) {
 	}
 }
 
-// A load ends when what it has read takes more than it may, whatever holds it: rows, old
-// halves or outputs. It says so as what it is, and not as an outage.
+// Load fails once rows, pending destroys or outputs exceed the memory limit, and reports that as ErrLoadLimit, not as
+// an outage.
 func testLoadLimit(t testing.TB, fresh NewDatabase) {
 	s := fresh(t)(installation)
 	lists := make([]any, 10_000) // 30 kB of JSON, and ten times as much in memory

@@ -87,8 +87,7 @@ func testPropose(t testing.TB, fresh NewDatabase) {
 	}
 }
 
-// What is not Planned, NoChanges or Errored is not refreshed: after a run, an equal
-// digest is a new plan.
+// Only a Planned, NoChanges or Errored record is refreshed. After a run, an equal digest creates a new plan.
 func testProposeAfterARun(t testing.TB, fresh NewDatabase) {
 	f := NewPlanFixture(t, fresh(t)(installation))
 	fence := TakeEpoch(t, f.Store, f.ID, "run")
@@ -159,7 +158,7 @@ func testAdvance(t testing.TB, fresh NewDatabase) {
 	}
 }
 
-// AP-26, O-9: discarding names one plan, keeps its record and never a newer one's.
+// AP-26, O-9: discarding affects only the named plan, never a newer one, and keeps its record.
 func testDiscard(t testing.TB, fresh NewDatabase) {
 	f := NewPlanFixture(t, fresh(t)(installation))
 	first := f.Propose(Proposal(0, 1, "d1"))
@@ -227,7 +226,7 @@ func testProposalIsChecked(t testing.TB, fresh NewDatabase) {
 
 func second(_ bool, err error) error { return err }
 
-// An approval starts one run: of those who start a plan at once, one does.
+// An approval starts one run: only one of several concurrent starts succeeds.
 func testPlanStartsOnce(t testing.TB, fresh NewDatabase) {
 	f := NewPlanFixture(t, fresh(t)(installation))
 	plan, fence := f.Propose(Proposal(0, 1, "d")), TakeEpoch(t, f.Store, f.ID, "run")

@@ -8,8 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// SC-22: each installation records the key that it seals with; of two processes that move
-// it on at once, one does.
+// SC-22: each installation records its sealing key, and only one of two concurrent changes succeeds.
 func testSealingKey(t testing.TB, fresh NewDatabase) {
 	open := fresh(t)
 	mine, other := open(installation), open("another")
@@ -36,8 +35,7 @@ func testSealingKey(t testing.TB, fresh NewDatabase) {
 	recorded(other, "")
 }
 
-// SC-22: what was recorded with a key is found wherever it lies, and what needs none is
-// not taken for it.
+// SC-22: HoldsKeyed finds key-dependent data in every location, without false positives.
 func testHoldsKeyed(t testing.TB, fresh NewDatabase) {
 	sealed := map[string]any{"$sealed": "v3:00000000:AAAA"}
 	row := func(change func(*state.Row)) *state.Row {

@@ -23,8 +23,7 @@ import (
 // Subject is a store under test.
 type Subject interface {
 	state.Store
-	// Claim makes fence the partition's, with whatever the store needs to know of the
-	// partition before.
+	// Claim makes fence the partition's current fence, creating the partition if needed.
 	Claim(ctx context.Context, partition string, fence model.Fence) error
 }
 
@@ -104,7 +103,7 @@ func (f *fixture) want(partition string, want *state.Snapshot) {
 	}
 }
 
-// row is a row in which every field has a value.
+// row returns a row in which every field has a value.
 func row(id string) *state.Row {
 	return &state.Row{
 		ID:              id,
@@ -165,8 +164,7 @@ func numbersKeepTheirKind(_ *testing.T, f *fixture) {
 	f.want(partitionA, &state.Snapshot{Serial: 1, Rows: map[string]*state.Row{r.ID: r}, Outputs: map[string]state.Output{"s:f": {Value: 2.0}}})
 }
 
-// T-138, T-196: everything that can be recorded comes back as it was, and what replaces it
-// leaves nothing of it (RF-24).
+// T-138, T-196: all storable content survives a round trip, and a replacement leaves nothing of it behind (RF-24).
 func contentSurvives(t *testing.T, f *fixture) {
 	f.claim(partitionA, f.fence)
 	before := state.NewSnapshot()
@@ -314,8 +312,7 @@ func unclaimedPartition(_ *testing.T, f *fixture) {
 	f.want(partitionA, &state.Snapshot{})
 }
 
-// Every place of a batch that a text or a value can be in, with what no store takes
-// there (ST-20): all stores are equally strict.
+// Every store rejects unstorable values in every field of a batch (ST-20).
 func unstorableWritesNothing(_ *testing.T, f *fixture) {
 	f.claim(partitionA, f.fence)
 	deep := any("x")
@@ -371,7 +368,7 @@ func unstorableWritesNothing(_ *testing.T, f *fixture) {
 	f.want(partitionA, &state.Snapshot{})
 }
 
-// What is as large and as deep as it may be comes back.
+// Values at the size and depth limits survive a round trip.
 func largeDocuments(_ *testing.T, f *fixture) {
 	f.claim(partitionA, f.fence)
 	text := strings.Repeat("x", state.MaxDocument-64)

@@ -28,8 +28,8 @@ func StartPlan(t testing.TB, s state.OperatorStore) *Running {
 	return &Running{PlanFixture: f, PlanID: plan.ID, Hash: plan.Hash, Fence: fence}
 }
 
-// WantGate checks the store that UnderPlan gave: the probe and a write ahead fail with the kind
-// of error, "" being none; a confirmation fails only if it is fenced; what fails writes nothing.
+// WantGate checks a store returned by UnderPlan. CheckFence and an Ahead write must fail with kind, or succeed if it is
+// "". Any other write may fail only if it is fenced. A failed write must change nothing.
 func (r *Running) WantGate(reason string, run state.Store, kind model.Kind) {
 	r.Helper()
 	wantKind(r, reason+": the probe", run.CheckFence(r.Context(), r.ID, r.Fence), kind)
