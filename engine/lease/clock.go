@@ -2,12 +2,11 @@ package lease
 
 import "time"
 
-// Clock is the time that a lock is kept by.
+// Clock is the time source of a lock.
 type Clock interface {
 	// Now is monotonic: it neither jumps nor stands still while the process runs.
 	Now() time.Time
-	// Wall is what the machine takes for the time. That the two drift apart tells of a
-	// machine that slept, or of a clock that was set (LS-12).
+	// Wall returns the wall-clock time. If it drifts from Now, the machine was suspended or its clock was set (LS-12).
 	Wall() time.Time
 	NewTimer(d time.Duration) Timer
 }
@@ -19,8 +18,7 @@ type Timer interface {
 	Reset(d time.Duration) bool
 }
 
-// machine is the clock of the machine. Its monotonic part stands still while the machine
-// sleeps, where the wall clock does not.
+// machine is the system clock. Its monotonic reading stops while the machine is suspended; its wall clock does not.
 type machine struct{}
 
 func (machine) Now() time.Time { return time.Now() }

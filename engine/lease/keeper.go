@@ -9,49 +9,48 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Keeper keeps a lock that was taken: it renews it beside the work and is its guard. A
-// handle embeds one and says how the lock is given back. It is safe for concurrent use.
+// Keeper renews an acquired lock in the background and acts as its guard. A Handle embeds a Keeper and adds Release and
+// Abandon. It is safe for concurrent use.
 type Keeper struct {
 	keeping Keeping
 
 	mu       sync.Mutex
-	asked    Moment    // of the acquisition or the last renewal that landed
-	deadline time.Time // may act before it; moves with every renewal
-	err      error     // why it may not act any more; set once
+	asked    Moment    // when the acquisition or last successful renewal was sent
+	deadline time.Time // the holder may act until then; each renewal extends it
+	err      error     // why the lock was lost; set once
 	lost     chan struct{}
 	sink     func(Renewal)
 
 	stop    context.CancelFunc
-	stopped chan struct{} // closed when no renewal is or will be on the way
+	stopped chan struct{} // closed when the renewal loop has exited
 }
 
-// Keeping is what a lock is to a Keeper.
+// Keeping configures a Keeper.
 type Keeping struct {
 	Fence model.Fence // never changes by a renewal (LS-9)
 	Times Times
-	Clock Clock                                      // nil = the machine's
-	Delay func(interval time.Duration) time.Duration // spreads renewals; nil = as it is
-	// Renew asks once for ttl from now on; sent is before the request. A GoneError says that
-	// the lock is another's or nobody's; any other error leaves that open and is tried
-	// again until the deadline.
+	Clock Clock                                      // nil = the system clock
+	Delay func(interval time.Duration) time.Duration // adds jitter to renewals; nil = none
+	// Renew makes one attempt to extend the lock by its TTL. sent is the time just before the request. A GoneError
+	// means that the lock is lost; any other error is retried until the deadline.
 	Renew func(ctx context.Context, sent time.Time) error
-	// Text is the text of a loss and what to do next; why is half a sentence.
+	// Text returns the message for a lost lock, including the next step. why is a clause that gives the reason.
 	Text func(why string) string
 }
 
-// GoneError is the error of a renewal that found the lock to be lost, and why.
+// GoneError is returned by a renewal that finds the lock lost. Its value is the reason.
 type GoneError string
 
 func (g GoneError) Error() string { return "the lock is lost: " + string(g) }
 
-// Moment is the time before a request was sent: what a lock counts from, because nobody
-// can have seen it earlier (LS-16c).
+// Moment is the time just before a request was sent. A lock's TTL is counted from it, because no other party can have
+// seen the request earlier (LS-16c).
 type Moment struct {
 	Monotonic time.Time
 	Wall      time.Time
 }
 
-// MomentOf is now on a clock; nil = the machine's.
+// MomentOf returns the current time of c, or of the system clock if c is nil.
 func MomentOf(c Clock) Moment {
 	if c == nil {
 		c = machine{}
@@ -59,8 +58,7 @@ func MomentOf(c Clock) Moment {
 	return Moment{Monotonic: c.Now(), Wall: c.Wall()}
 }
 
-// NewKeeper is the guard of a lock that was asked for at a moment. It renews nothing
-// before Start.
+// NewKeeper returns a Keeper for a lock that was requested at asked. Renewals begin with Start.
 func NewKeeper(k Keeping, asked Moment) *Keeper {
 	if k.Clock == nil {
 		k.Clock = machine{}
@@ -73,10 +71,10 @@ func NewKeeper(k Keeping, asked Moment) *Keeper {
 	}
 }
 
-// Fence is part of Handle.
+// Fence implements Handle.
 func (k *Keeper) Fence() model.Fence { return k.keeping.Fence }
 
-// Lost is part of Handle.
+// Lost implements Handle.
 func (k *Keeper) Lost() <-chan struct{} { return k.lost }
 
 // Observe implements Observed for the handles that embed it.
@@ -86,7 +84,7 @@ func (k *Keeper) Observe(sink func(Renewal)) {
 	k.sink = sink
 }
 
-// Check is part of Handle: the guard of ST-14 and LS-12.
+// Check implements Handle. It is the guard of ST-14 and LS-12.
 func (k *Keeper) Check() error {
 	why, err := k.lapsed()
 	if why == "" {
@@ -95,8 +93,8 @@ func (k *Keeper) Check() error {
 	return k.lose(why)
 }
 
-// lapsed is why the right to act ends in this moment, "" if it does not, and the error
-// of one that ended before.
+// lapsed returns the reason if the lock has just expired, or the recorded error if it was lost earlier. Both are zero
+// while it is held.
 func (k *Keeper) lapsed() (why string, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -113,13 +111,13 @@ func (k *Keeper) lapsed() (why string, err error) {
 	return "", nil
 }
 
-// lose ends the right to act, for good, and returns what the guard says.
+// lose marks the lock as permanently lost and returns the error that Check reports.
 func (k *Keeper) lose(why string) error {
 	_, err := k.end(why)
 	return err
 }
 
-// end ends the right to act, unless it has ended before.
+// end marks the lock as lost and reports whether this call was the first to do so.
 func (k *Keeper) end(why string) (ended bool, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -131,7 +129,7 @@ func (k *Keeper) end(why string) (ended bool, err error) {
 	return ended, k.err
 }
 
-// tellRenewal hands a renewal to the sink, whose failure breaks nothing (EX-39).
+// tellRenewal passes the result of a renewal to the sink, ignoring any panic in it (EX-39).
 func (k *Keeper) tellRenewal(err error) {
 	k.mu.Lock()
 	sink := k.sink
@@ -143,9 +141,8 @@ func (k *Keeper) tellRenewal(err error) {
 	sink(Renewal{Err: err})
 }
 
-// extend moves the deadline after a renewal that was asked for at a moment, unless the lock
-// had ended before its answer came: what lapsed stays lapsed (T-169). It reports whether the
-// renewal counts.
+// extend moves the deadline after a successful renewal that was sent at asked. It returns false if the lock expired
+// before the response arrived, because a lost lock stays lost (T-169).
 func (k *Keeper) extend(asked Moment) bool {
 	if k.Check() != nil {
 		return false
@@ -175,8 +172,8 @@ func (k *Keeper) Start() {
 	}()
 }
 
-// keep has one renewal on the way at a time and watches the deadline beside it, because a
-// request may hang.
+// keep is the renewal loop. It has at most one renewal in flight, and watches the deadline separately because a request
+// may hang.
 func (k *Keeper) keep(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	results := make(chan error, 1) // never blocks: the next one starts after it is read
@@ -197,7 +194,7 @@ func (k *Keeper) keep(ctx context.Context) {
 		case err := <-results:
 			wait := k.keeping.Times.Renew
 			if err != nil {
-				wait /= 10 // until the deadline (LS-9)
+				wait /= 10 // retry sooner, until the deadline (LS-9)
 			}
 			next.Reset(k.keeping.Delay(wait))
 		}
@@ -208,8 +205,7 @@ func (k *Keeper) keep(ctx context.Context) {
 	}
 }
 
-// renew moves the end of the lock; nil when it did, or when the lock turned out to be
-// lost. An error may be tried again.
+// renew makes one renewal attempt. It returns an error only if a retry may help, so not if the lock is lost.
 func (k *Keeper) renew(ctx context.Context) error {
 	asked := MomentOf(k.keeping.Clock)
 	err := k.keeping.Renew(ctx, asked.Monotonic)
@@ -218,7 +214,7 @@ func (k *Keeper) renew(ctx context.Context) error {
 		return nil
 	}
 	if err == nil && !k.extend(asked) {
-		return nil // of a lock that was lost it is no news
+		return nil // do not report the renewal of a lost lock
 	}
 	if err == nil || ctx.Err() == nil {
 		k.tellRenewal(err)
@@ -226,7 +222,7 @@ func (k *Keeper) renew(ctx context.Context) error {
 	return err
 }
 
-// End ends the renewals and the right to act; it reports whether that was lost before.
+// End stops renewing and makes Check fail from now on. It reports whether the lock was already lost.
 func (k *Keeper) End(why string) (lost bool) {
 	if k.stop != nil {
 		k.stop()

@@ -7,19 +7,19 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Patient waits for a lock that somebody else holds.
+// Patient is a Locker that waits while the lock is held.
 type Patient struct {
 	Locker Locker
-	For    time.Duration // how long at most
-	// Waiting is told once why there is a wait.
+	For    time.Duration // maximum wait
+	// Waiting is called once, with the first LockError, when waiting begins.
 	Waiting func(refused error)
 }
 
-// between two tries: a store is asked, and somebody is looking on.
+// between is the delay between attempts. It balances load on the store against a user's waiting time.
 const between = 500 * time.Millisecond
 
-// Acquire implements Locker. The refusal of the last try is the error of a wait that was too
-// long; one that ctx ends is an InterruptedRunError.
+// Acquire implements Locker. On timeout it returns the error of the last attempt; if ctx ends first, an
+// InterruptedRunError.
 func (p *Patient) Acquire(ctx context.Context) (Handle, error) {
 	over := time.NewTimer(p.For)
 	defer over.Stop()

@@ -13,18 +13,16 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Records is the lock of a partition as a store keeps it: every acquisition has a new and
-// larger epoch, which no renewal changes.
+// Records is the lock API of a state store. Every acquisition gets a new, larger epoch, which renewals do not change.
 type Records interface {
 	TakeLock(ctx context.Context, partition, holder string, ttl time.Duration) (model.Fence, error)
-	// RenewLock is a FencedWriteError when the lock is another's; any other error leaves
-	// that open.
+	// RenewLock returns a FencedWriteError if the lock is lost. After any other error it may still be held.
 	RenewLock(ctx context.Context, partition string, fence model.Fence, ttl time.Duration) error
 	ClearHolder(ctx context.Context, partition string, fence model.Fence) error
 }
 
-// Stored is the lock of one partition that its store keeps: for a command line, which has
-// no other. It is safe for concurrent use, also by several processes.
+// Stored is a Locker backed by the partition's state store, as used by the command line. It is safe for concurrent use,
+// including by several processes.
 type Stored struct {
 	Records   Records
 	Partition string
@@ -32,7 +30,7 @@ type Stored struct {
 	Owner     func() string // names an acquisition; nil = NewOwner
 
 	Now  func() time.Time // monotonic; nil = time.Now
-	Wall func() time.Time // what the machine takes for the time; nil = time.Now without its monotonic part
+	Wall func() time.Time // wall clock; nil = time.Now without its monotonic reading
 }
 
 // Acquire implements Locker.
@@ -45,7 +43,7 @@ func (l *Stored) Acquire(ctx context.Context) (Handle, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := h.Check(); err != nil { // taking the lock took longer than it lasts
+	if err := h.Check(); err != nil { // acquiring took longer than the lock lasts
 		return nil, errors.Join(err, l.Records.ClearHolder(ctx, l.Partition, h.Fence()))
 	}
 	h.Start()
@@ -83,7 +81,7 @@ func (l *Stored) owner() string {
 	return NewOwner()
 }
 
-// storedClock is the clock of the machine, of which either hand may be another one.
+// storedClock is the system clock with optional overrides of Now and Wall.
 type storedClock struct {
 	machine
 	now, wall func() time.Time
@@ -103,7 +101,7 @@ func (c storedClock) Wall() time.Time {
 	return c.machine.Wall()
 }
 
-// NewOwner names an acquisition, never a process: "{host}-{pid}-{12 hex}" (ST-12).
+// NewOwner returns a holder name that is unique per acquisition, not per process: "{host}-{pid}-{12 hex}" (ST-12).
 func NewOwner() string {
 	host, err := os.Hostname()
 	if err != nil {
@@ -128,8 +126,7 @@ var (
 func (h *storedHandle) Release(ctx context.Context) (err error) {
 	h.end.Do(func() {
 		lost := h.End("it was given back")
-		// Also when it was lost, as a courtesy to the next holder: it is a no-op unless
-		// the lock is still ours.
+		// Clear even a lost lock, so that the next holder need not wait. This is a no-op if another run has taken it.
 		if err = h.lock.Records.ClearHolder(ctx, h.lock.Partition, h.Fence()); lost {
 			err = nil
 		}
@@ -137,5 +134,5 @@ func (h *storedHandle) Release(ctx context.Context) (err error) {
 	return err
 }
 
-// Abandon implements Handle: the lock ends by itself.
+// Abandon implements Handle. The lock is left to expire.
 func (h *storedHandle) Abandon() { h.end.Do(func() { h.End("it was abandoned") }) }

@@ -6,7 +6,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Times are those of a lock (ST-11).
+// Times holds the timing parameters of a lock (ST-11).
 type Times struct {
 	TTL   time.Duration // how long it lasts without a renewal
 	Renew time.Duration // between renewals
@@ -19,8 +19,8 @@ const (
 	maxGrace   = 30 * time.Second
 )
 
-// TimesOf completes what a project sets; nil is not set. Times that do not fit are a
-// LockError that names the key.
+// TimesOf returns the lock times for a project's settings, using defaults for nil. An invalid value is a LockError that
+// names the setting.
 func TimesOf(ttl, renew *time.Duration) (Times, error) {
 	t := Times{TTL: defaultTTL}
 	if ttl != nil {

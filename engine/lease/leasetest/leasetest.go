@@ -1,6 +1,5 @@
-// Package leasetest owns the contract tests of a lock that several processes contend for:
-// every such lock passes the same suite. Beside them it has a lock for tests of what works
-// under one. It must never know a particular lock of production.
+// Package leasetest provides the contract suite that every cross-process lock must pass, and an in-process lock for
+// testing code that runs under one. It must never know a production lock.
 package leasetest
 
 import (
@@ -16,12 +15,11 @@ import (
 // Subject is one lock as two processes see it.
 type Subject struct {
 	Ours, Theirs lease.Locker
-	// Write writes under a fence; what the lock protects.
+	// Write performs a fenced write to the state that the lock protects.
 	Write func(ctx context.Context, fence model.Fence) error
-	// Lapse lets so much time pass for who comes next that a lock of now may be taken
-	// over; its holder does not notice.
+	// Lapse advances the next contender's time until the current lock may be taken over. The holder does not notice.
 	Lapse func(ctx context.Context) error
-	// Break breaks the lock, as a person does.
+	// Break force-unlocks, as an administrator would.
 	Break func(ctx context.Context) error
 }
 
@@ -92,7 +90,7 @@ func release(f *fixture) {
 	f.must("the next holder's write", f.Write(f.ctx, second.Fence()))
 }
 
-// What is abandoned is not free until it ends: a call may still be in flight.
+// An abandoned lock is not free until it expires, because a call may still be in flight.
 func abandon(f *fixture) {
 	h := f.acquire(f.Ours)
 	h.Abandon()

@@ -8,8 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Local is the lock of one partition within one process, for tests of what works under a lock.
-// It is never lost; what a run abandons stays locked until the process ends.
+// Local is an in-process lock of one partition, for tests. It is never lost, and stays held forever if it is abandoned.
 type Local struct {
 	claim  func(ctx context.Context, fence model.Fence) error
 	holder func() string
@@ -19,8 +18,8 @@ type Local struct {
 	held  *localHandle
 }
 
-// NewLocal makes a lock whose fences claim hands to the store. holder names a run; it
-// is asked once per acquisition.
+// NewLocal returns a lock that, on each acquisition, calls holder to name the run and claim to install the fence in the
+// store.
 func NewLocal(holder func() string, claim func(ctx context.Context, fence model.Fence) error) *Local {
 	return &Local{claim: claim, holder: holder}
 }
