@@ -8,15 +8,14 @@ import (
 	"strings"
 )
 
-// fallbackSalt is the salt of runs without any key material, and of rows that release 0.3
-// wrote without one (SC-13). Whoever reads such a digest can guess at the secret.
+// fallbackSalt is used by runs without a key, and by rows that release 0.3 wrote without one (SC-13). It is public, so
+// such digests are open to guessing attacks.
 const fallbackSalt = "atlantide/secret/v1"
 
-// importedPrefix begins a digest that came with state of release 0.3. The next write of its
-// row replaces it.
+// importedPrefix marks a digest imported from release 0.3. The next write of its row replaces it.
 const importedPrefix = "imported:"
 
-// digest is the one of a secret within a scope (SC-13).
+// digest returns the salted digest of a secret within a scope (SC-13).
 func digest(salt []byte, scope, text string) string {
 	h := sha256.New()
 	_, _ = h.Write(salt) // a hash never fails

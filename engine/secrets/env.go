@@ -11,22 +11,21 @@ import (
 // EnvName is the name of the provider that reads variables of the process.
 const EnvName = "env"
 
-// Limits of the list of what may be read.
+// Limits of the allowlist.
 const (
 	maxPatterns    = 1000
 	maxPatternSize = 256
 )
 
-// Env reads variables of the process, as far as a pattern allows the whole name (SC-4).
-// It is for a command line only: in a process that serves others it would give them what
-// is its own.
+// Env resolves secrets from environment variables whose whole name matches an allowed pattern (SC-4). It is for the
+// command line only: in the operator it would expose the process's environment to tenants.
 type Env struct {
 	allow  []string
 	lookup func(name string) (string, bool)
 }
 
-// NewEnv takes the patterns of [secrets.env] allow, in the form of shell wildcards where
-// case counts, and the way to look a variable up.
+// NewEnv returns an Env that reads variables through lookup. allow holds the case-sensitive shell patterns of
+// [secrets.env] allow.
 func NewEnv(allow []string, lookup func(name string) (string, bool)) (*Env, error) {
 	if len(allow) > maxPatterns {
 		return nil, userErrorf("[secrets.env] 'allow' has %d patterns; at most %d are allowed", len(allow), maxPatterns)
@@ -39,10 +38,10 @@ func NewEnv(allow []string, lookup func(name string) (string, bool)) (*Env, erro
 	return &Env{allow: slices.Clone(allow), lookup: lookup}, nil
 }
 
-// Name is EnvName.
+// Name returns EnvName.
 func (e *Env) Name() string { return EnvName }
 
-// Resolve refuses what is not allowed before it looks.
+// Resolve implements Provider. It checks the allowlist before looking up the variable.
 func (e *Env) Resolve(_ context.Context, name string) (Text, error) {
 	if !slices.ContainsFunc(e.allow, func(pattern string) bool { return graph.GlobMatches(pattern, name) }) {
 		return Text{}, userErrorf("the environment variable '%s' may not be read; add a pattern for it to 'allow' in [secrets.env]", name)
@@ -54,7 +53,7 @@ func (e *Env) Resolve(_ context.Context, name string) (Text, error) {
 	return NewText(value), nil
 }
 
-// Check looks at the list alone.
+// Check implements Checker. It inspects only the allowlist.
 func (e *Env) Check(context.Context) Check {
 	if len(e.allow) == 0 {
 		return checkOf(e, StatusWarn, "nothing may be read: 'allow' in [secrets.env] is empty")

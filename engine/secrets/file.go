@@ -17,9 +17,8 @@ import (
 // ownerOnly is the mode of every file that is made here.
 const ownerOnly = 0o600
 
-// readFile reads a regular file of at most limit bytes; a longer one is an error. One that
-// is absent is fs.ErrNotExist, a link that leads nowhere is not: what it was meant to lead
-// to may come back, so nothing must be made in its place.
+// readFile reads a regular file of at most limit bytes. A missing file is fs.ErrNotExist. A dangling symlink is a
+// different error, because its target may come back and callers must not create a replacement.
 func readFile(what, path string, limit int64) ([]byte, fs.FileMode, error) {
 	f, err := open(path)
 	if err != nil {
@@ -43,8 +42,8 @@ func readFile(what, path string, limit int64) ([]byte, fs.FileMode, error) {
 	return data, info.Mode(), nil
 }
 
-// open returns errDangling for a link that leads nowhere. A file may be made while this
-// looks why there was none: it is opened then.
+// open opens path for reading, and returns errDangling for a dangling symlink. It retries if the file was created
+// concurrently.
 func open(path string) (*os.File, error) {
 	f, err := os.OpenFile(path, os.O_RDONLY|withoutWaiting, 0)
 	if !errors.Is(err, fs.ErrNotExist) {
@@ -75,9 +74,8 @@ func regular(info fs.FileInfo) error {
 	return nil
 }
 
-// writeFile writes a temporary file beside path, makes it safe on the disk, and has
-// publish (rename or link) give it its name. Whatever happens on the way, path is as it
-// was or holds data whole.
+// writeFile writes data to path atomically. It syncs a temporary file next to path and calls publish (rename or link)
+// to give it its final name.
 func writeFile(what, path string, data []byte, publish func(from, to string) error) error {
 	dir, prefix := beside(path)
 	f, err := os.CreateTemp(dir, prefix+"*")
@@ -105,8 +103,7 @@ func writeAll(f *os.File, data []byte) error {
 	return f.Sync()
 }
 
-// syncFolder makes a new name last. A file system that cannot do it for folders does it
-// in another way, or not at all.
+// syncFolder makes a new directory entry durable, if the file system supports syncing directories.
 func syncFolder(dir string) error {
 	f, err := os.Open(dir)
 	if err != nil {
@@ -119,13 +116,13 @@ func syncFolder(dir string) error {
 	return nil
 }
 
-// removeLeftovers deletes temporary files that writers of path were killed over. The
-// caller sees to it that no writer is at work.
+// removeLeftovers deletes the temporary files of killed writers of path. The caller must ensure that no writer is
+// active.
 func removeLeftovers(path string) {
 	dir, prefix := beside(path)
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return // the write says what is wrong
+		return // the following write reports the problem
 	}
 	for _, entry := range entries {
 		if strings.HasPrefix(entry.Name(), prefix) && entry.Type().IsRegular() {
@@ -134,7 +131,7 @@ func removeLeftovers(path string) {
 	}
 }
 
-// beside is where the temporary files of path are, and how their names begin.
+// beside returns the directory and name prefix of path's temporary files.
 func beside(path string) (dir, prefix string) {
 	return filepath.Dir(path), "." + filepath.Base(path) + ".tmp-"
 }

@@ -7,11 +7,11 @@ import (
 	"errors"
 )
 
-// withoutWaiting needs no flag where opening a file never waits.
+// withoutWaiting is zero on systems where opening a file never blocks.
 const withoutWaiting = 0
 
-// lockFile refuses: without a lock that a dead process gives up, two writers could lose
-// each other's secrets.
+// lockFile always fails on these systems. Without a lock that is released when its process dies, two writers could
+// overwrite each other's secrets.
 func lockFile(_ context.Context, what, path string) (release func(), err error) {
 	return nil, fileError("lock", what+" with", path, errors.ErrUnsupported)
 }

@@ -10,19 +10,18 @@ import (
 	"time"
 )
 
-// withoutWaiting opens a pipe that nobody writes to at once, so that it can be refused.
+// withoutWaiting keeps open from blocking on a FIFO, so that it can be rejected.
 const withoutWaiting = syscall.O_NONBLOCK
 
-// Between two looks at a lock that somebody else holds.
+// Backoff bounds for polling a held lock.
 const (
 	firstWait   = time.Millisecond
 	longestWait = 100 * time.Millisecond
 )
 
-// lockFile waits until nobody else holds the lock that goes with path, in this process or
-// in another one; what is locked stands in the error. Where the file of the lock is removed,
-// two may get in: a store keeps it. The system
-// releases the lock of a process that dies.
+// lockFile waits for an exclusive lock on the file at path, across goroutines and processes. what names the locked
+// object in errors. The system releases the lock if the process dies. Removing the lock file can admit two holders, so
+// the secret store never removes it.
 func lockFile(ctx context.Context, what, path string) (release func(), err error) {
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|syscall.O_NOFOLLOW|withoutWaiting, ownerOnly)
 	if err != nil {

@@ -12,24 +12,24 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// Keys is where the install key comes from.
+// Keys is a source of the install key.
 type Keys interface {
-	// Load reads the keys. Without any it is a SecretsError that names the place, with
-	// fs.ErrNotExist in its chain.
+	// Load reads the keys. If there are none, it returns a SecretsError that names the location and wraps
+	// fs.ErrNotExist.
 	Load() (*Keyring, error)
-	// Make is Load, and makes a key if there is none. It is for `secret set` and for a run
-	// that holds its lock and has something to write with the key (SC-7).
+	// Make is like Load but creates a key if there is none. Only `secret set` and a locked run that needs the key for a
+	// write may call it (SC-7).
 	Make() (*Keyring, error)
 }
 
-// KeyFile is the file with the install key: 32 raw bytes that nobody but its owner can
-// reach. It needs a file system with POSIX modes.
+// KeyFile is a file that holds the install key as 32 raw bytes, accessible only to its owner. It needs a file system
+// with POSIX modes.
 type KeyFile struct {
 	Path string
 	Rand io.Reader // nil = crypto/rand
 }
 
-// Load refuses a key that others can read, and whatever is not a whole key.
+// Load implements Keys. It rejects a file that has the wrong size or that group or others can access.
 func (f KeyFile) Load() (*Keyring, error) {
 	data, mode, err := readFile("the install key", f.Path, KeySize)
 	switch {
@@ -54,9 +54,8 @@ func (f KeyFile) Load() (*Keyring, error) {
 // lockWait bounds how long Make waits for another process that makes the key.
 const lockWait = 30 * time.Second
 
-// Make appears at once with the whole key or not at all; who loses a race takes the key
-// of who won it. What a process that was killed over it left, which holds a raw key, is
-// taken away.
+// Make implements Keys. The key file is created atomically, and the loser of a race uses the winner's key. It also
+// removes temporary files of killed processes, since they contain raw keys.
 func (f KeyFile) Make() (*Keyring, error) {
 	ring, err := f.Load()
 	if errors.Is(err, fs.ErrNotExist) {
@@ -68,12 +67,12 @@ func (f KeyFile) Make() (*Keyring, error) {
 	if err != nil {
 		return nil, err
 	}
-	removeLeftovers(f.Path) // nobody can make use of one any more
+	removeLeftovers(f.Path) // useless once the key exists
 	return ring, nil
 }
 
-// create makes the key as the only one that does, unless somebody else just did. The file
-// of the lock goes once there is a key: who still comes for it finds the key first.
+// create creates the key under a file lock, unless another process just did. The lock file can then be removed, because
+// later callers find the key first.
 func (f KeyFile) create() error {
 	raw := make([]byte, KeySize)
 	if _, err := io.ReadFull(randomOr(f.Rand), raw); err != nil {

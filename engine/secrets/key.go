@@ -13,7 +13,7 @@ import (
 // KeySize is the length of an install key, in bytes (SC-7).
 const KeySize = 32
 
-// The texts that what is derived from a key begins with.
+// Domain separation prefixes for values derived from a key.
 const (
 	keyIDScheme = "atlantide/key-id/v1"
 	saltScheme  = "atlantide/secret-salt/v1"
@@ -21,8 +21,8 @@ const (
 
 const keyIDLength = 8 // hex digits
 
-// Key is an install key and what follows from it. It shows its id only; the rest is behind
-// a function, where neither fmt nor reflection reaches it, whatever a Key is part of.
+// Key is an install key and its derived material. Only the id can be printed. The rest is held in a closure, which
+// neither fmt nor reflection can reach, even if the Key is nested in another value.
 type Key struct {
 	id  string
 	use func() material
@@ -33,7 +33,7 @@ type material struct {
 	aead cipher.AEAD
 }
 
-// NewKey takes the 32 raw bytes of a key, and keeps none of them.
+// NewKey returns the Key for 32 raw bytes. It does not retain raw.
 func NewKey(raw []byte) (Key, error) {
 	if len(raw) != KeySize {
 		return Key{}, userErrorf("an install key has %d bytes, not %d; provide the key as it was made", KeySize, len(raw))
@@ -55,7 +55,7 @@ func derived(scheme string, raw []byte) []byte {
 	return sum[:]
 }
 
-// ID tells keys apart without saying anything of them: it stands in every sealed value.
+// ID identifies the key without revealing it. Every sealed value includes it.
 func (k Key) ID() string { return k.id }
 
 // Format writes the id, whatever the verb.
@@ -63,7 +63,7 @@ func (k Key) Format(f fmt.State, _ rune) { conceal(f, "key "+k.id) }
 
 func (k Key) salt() []byte { return k.use().salt }
 
-// encrypt is nonce, ciphertext and tag.
+// encrypt returns the nonce, ciphertext and tag, concatenated.
 func (k Key) encrypt(random io.Reader, plain []byte, additional string) ([]byte, error) {
 	aead := k.use().aead
 	nonce := make([]byte, aead.NonceSize(), aead.NonceSize()+len(plain)+aead.Overhead())
@@ -75,20 +75,18 @@ func (k Key) encrypt(random io.Reader, plain []byte, additional string) ([]byte,
 
 var errUndecryptable = errors.New("does not decrypt")
 
-// Keyring is the key that is written with, and those that are read with as well.
-// A Keyring does not change.
+// Keyring holds the current key, used for writing, and previous keys, which are accepted when reading. It is immutable.
 type Keyring struct {
 	origin string
 	keys   []Key // the current one first
 }
 
-// NewKeyring takes the name of where the keys are, which errors say, the current key and
-// those before it (SC-22).
+// NewKeyring returns a keyring of the current and previous keys (SC-22). origin names their location in errors.
 func NewKeyring(origin string, current Key, previous ...Key) *Keyring {
 	return &Keyring{origin: origin, keys: append([]Key{current}, previous...)}
 }
 
-// IDs are those of its keys, the current one's first.
+// IDs returns the key ids, the current one first.
 func (r *Keyring) IDs() []string {
 	ids := make([]string, len(r.keys))
 	for i, k := range r.keys {
@@ -97,10 +95,10 @@ func (r *Keyring) IDs() []string {
 	return ids
 }
 
-// Load makes a Keyring a source of itself.
+// Load implements Keys by returning r.
 func (r *Keyring) Load() (*Keyring, error) { return r, nil }
 
-// Make makes a Keyring a source of itself.
+// Make implements Keys by returning r.
 func (r *Keyring) Make() (*Keyring, error) { return r, nil }
 
 // Format writes where the keys are, whatever the verb.
@@ -112,7 +110,7 @@ func (r *Keyring) Format(f fmt.State, _ rune) {
 
 func (r *Keyring) current() Key { return r.keys[0] }
 
-// key is the one of an id, or false.
+// key looks up a key by id.
 func (r *Keyring) key(id string) (Key, bool) {
 	for _, k := range r.keys {
 		if k.id == id {
@@ -122,7 +120,7 @@ func (r *Keyring) key(id string) (Key, bool) {
 	return Key{}, false
 }
 
-// decrypt opens what encrypt made with any of the keys.
+// decrypt reverses encrypt, trying each key in turn.
 func (r *Keyring) decrypt(data []byte, additional string) ([]byte, error) {
 	for _, k := range r.keys {
 		if plain, err := k.decrypt(data, additional); err == nil {

@@ -25,19 +25,19 @@ const (
 	storeScheme = "atlantide/store/v1"
 
 	maxStore = 16 << 20 // bytes of names and values
-	// storeOverhead is what stands around them: header, nonce and tag.
+	// storeOverhead is the size of the header, nonce and tag.
 	storeOverhead = len(storeHeader) + 12 + 16
 )
 
-// Keyfile keeps secrets in one file, encrypted with the install key (SC-3). A reader sees
-// the file as one writer left it; writers, in this process and others, wait for each other.
+// Keyfile stores secrets in one file, encrypted with the install key (SC-3). Writes are atomic and are serialized
+// across processes.
 type Keyfile struct {
 	Path string
 	Keys Keys
 	Rand io.Reader // of nonces; nil = crypto/rand
 }
 
-// Name is KeyfileName.
+// Name returns KeyfileName.
 func (k *Keyfile) Name() string { return KeyfileName }
 
 // Resolve reads the file.
@@ -57,7 +57,7 @@ func (k *Keyfile) find(values map[string]Text, name string) (Text, error) {
 	return value, nil
 }
 
-// Check tells an absent store, which is fine, from one that does not decrypt.
+// Check implements Checker. A missing store is fine; one that cannot be decrypted fails.
 func (k *Keyfile) Check(context.Context) Check {
 	values, err := k.read()
 	switch {
@@ -69,14 +69,14 @@ func (k *Keyfile) Check(context.Context) Check {
 	return checkOf(k, StatusOK, fmt.Sprintf("%d secrets in %s", len(values), sourcetree.Shown(k.Path)))
 }
 
-// Names lists what is defined, sorted.
+// Names returns the sorted names of the secrets.
 func (k *Keyfile) Names(context.Context) ([]string, error) {
 	values, err := k.read()
 	return slices.Sorted(maps.Keys(values)), err
 }
 
-// Set defines or redefines a secret. It makes the install key if there is none, unless
-// there is a store, which another key wrote.
+// Set creates or replaces a secret. It creates a missing install key only if there is no store yet, since an existing
+// store needs the key that wrote it.
 func (k *Keyfile) Set(ctx context.Context, name string, value Text) error {
 	if err := errors.Join(checkName(name), checkValue(name, value.Reveal())); err != nil {
 		return err
@@ -87,7 +87,7 @@ func (k *Keyfile) Set(ctx context.Context, name string, value Text) error {
 	})
 }
 
-// Delete reports whether there was such a secret.
+// Delete removes a secret and reports whether it existed.
 func (k *Keyfile) Delete(ctx context.Context, name string) (bool, error) {
 	found := false
 	err := k.change(ctx, func(values map[string]Text) bool {
@@ -98,8 +98,8 @@ func (k *Keyfile) Delete(ctx context.Context, name string) (bool, error) {
 	return found && err == nil, err
 }
 
-// change edits the store as its only writer; edit says whether it did anything. A file of
-// an older form is written in the new one (ST-23).
+// change calls edit under the store's lock and saves the result if edit returns true. A legacy file is rewritten in the
+// current format (ST-23).
 func (k *Keyfile) change(ctx context.Context, edit func(values map[string]Text) bool) error {
 	path, err := followed(k.Path)
 	if err != nil {
@@ -133,7 +133,7 @@ func (k *Keyfile) change(ctx context.Context, edit func(values map[string]Text) 
 	return writeFile("the secret store", path, data, os.Rename)
 }
 
-// read is nil where there is no store.
+// read returns the secrets, or nil if the store does not exist.
 func (k *Keyfile) read() (map[string]Text, error) {
 	data, _, err := readFile("the secret store", k.Path, int64(maxStore+storeOverhead))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -153,7 +153,7 @@ func (k *Keyfile) read() (map[string]Text, error) {
 	return values, nil
 }
 
-// ForRun reads the file once, when it is first asked.
+// ForRun returns a view that reads the file once, on first use.
 func (k *Keyfile) ForRun() Provider {
 	return &keyfileView{Keyfile: k, read: sync.OnceValues(k.read)}
 }
@@ -172,7 +172,7 @@ func (v *keyfileView) Resolve(_ context.Context, name string) (Text, error) {
 	return v.find(values, name)
 }
 
-// followed is where a store lies that may be reached by a link, which must stay one.
+// followed resolves path if it is a symlink, so that a write replaces the target and keeps the link.
 func followed(path string) (string, error) {
 	info, err := os.Lstat(path)
 	if err != nil || info.Mode()&fs.ModeSymlink == 0 {

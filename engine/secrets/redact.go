@@ -8,16 +8,15 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Limits of one payload; what lies beyond is redacted unseen.
+// Limits of one payload. Anything beyond them is redacted without being inspected.
 const (
 	maxRedactDepth  = 1000
 	maxRedactValues = 1 << 20
 )
 
-// Redact is a payload of a log or an event, or an argument of a message, with Redacted in
-// place of every secret handle, every sealed value and every combinator that holds one, at
-// any depth and in any container (SC-15). It never fails; what holds none of them is
-// returned as it is.
+// Redact returns v with Redacted in place of every secret handle, every sealed value and every combinator that contains
+// one, at any depth and in any container (SC-15). It is for payloads of logs, events and messages. It never fails, and
+// returns v itself if there is nothing to redact.
 func Redact(v any) any {
 	r := redactor{left: maxRedactValues}
 	out, changed := r.value(v, 0)
@@ -29,7 +28,7 @@ func Redact(v any) any {
 
 type redactor struct{ left int }
 
-// value reports whether it had to change anything.
+// value redacts v and reports whether it changed anything.
 func (r *redactor) value(v any, depth int) (any, bool) {
 	r.left--
 	if depth > maxRedactDepth || r.left < 0 {
@@ -101,8 +100,8 @@ func marked(has func(key string) bool) bool {
 	return has(model.KeySecretRef) || has(model.KeySealed)
 }
 
-// reflected looks into what is no model.Value. A list, and a map with text for keys,
-// become plain values where one in them has to be redacted; anything else goes whole.
+// reflected redacts a value that is not a model.Value. A slice or string-keyed map that needs redaction is converted to
+// plain values; any other type is redacted as a whole.
 func (r *redactor) reflected(v reflect.Value, depth int) (any, bool) {
 	whole := v.Interface()
 	switch v.Kind() {
@@ -137,8 +136,7 @@ func (r *redactor) reflected(v reflect.Value, depth int) (any, bool) {
 	return whole, false
 }
 
-// holds reports whether there is anything to redact in v, in fields that only fmt reaches
-// as well.
+// holds reports whether v contains anything to redact, including in unexported fields, which fmt prints.
 func (r *redactor) holds(v reflect.Value, depth int) bool {
 	r.left--
 	if depth > maxRedactDepth || r.left < 0 {

@@ -14,19 +14,19 @@ import (
 // Limits of one secret, in bytes.
 const (
 	maxName = 512
-	// MaxValue of a secret: it has to fit into what a provider is called with.
+	// MaxValue is the maximum size of a secret, which must fit into a provider call.
 	MaxValue = 64 << 10
 )
 
-// Provider is a place where secrets are (SC-2).
+// Provider is a source of secrets (SC-2).
 type Provider interface {
 	Name() string
-	// Resolve gives a value. Its error is a SecretsError that says why there is none, and
-	// holds no value.
+	// Resolve returns the value of a secret. Its error is a SecretsError that gives the reason and contains no secret
+	// value.
 	Resolve(ctx context.Context, name string) (Text, error)
 }
 
-// Checker is a Provider that can say how it is without giving a value away.
+// Checker is a Provider that can report its health without revealing a value.
 type Checker interface {
 	Check(ctx context.Context) Check
 }
@@ -39,7 +39,7 @@ const (
 	StatusSkip = "skip"
 )
 
-// Check is how a provider is.
+// Check is the result of a provider's health check.
 type Check struct {
 	Name   string // "secrets: PROVIDER"
 	Status string
@@ -50,20 +50,19 @@ func checkOf(p Provider, status, detail string) Check {
 	return Check{Name: "secrets: " + p.Name(), Status: status, Detail: detail}
 }
 
-// PerRun is a Provider that gives one consistent view to all of one run, and reads no
-// more than that needs.
+// PerRun is a Provider that can give each run a consistent view, reading only what the run needs.
 type PerRun interface {
 	ForRun() Provider
 }
 
-// Registry routes handles to providers (SC-1). A Registry does not change.
+// Registry routes handles to providers (SC-1). It is immutable.
 type Registry struct {
 	providers []Provider
 	byDefault string
 }
 
-// NewRegistry takes the providers and which of them answers for a handle that names none;
-// "" = the first. Without any provider no handle resolves.
+// NewRegistry returns a registry of the providers. byDefault names the one for handles without a provider; "" selects
+// the first. With no providers, no handle resolves.
 func NewRegistry(byDefault string, providers ...Provider) (*Registry, error) {
 	r := &Registry{byDefault: byDefault}
 	for _, p := range providers {
@@ -84,7 +83,7 @@ func NewRegistry(byDefault string, providers ...Provider) (*Registry, error) {
 	return r, nil
 }
 
-// Checks asks every provider, in the order in which they were given.
+// Checks runs the health check of every provider, in registration order.
 func (r *Registry) Checks(ctx context.Context) []Check {
 	checks := make([]Check, len(r.providers))
 	for i, p := range r.providers {
@@ -151,7 +150,7 @@ func (r *Registry) unknown(name string) error {
 	return userErrorf("there is no secret provider '%s'; known: %s", sourcetree.Shown(name), strings.Join(names, ", "))
 }
 
-// forRun is the registry as one run sees it.
+// forRun returns the registry as one run sees it.
 func (r *Registry) forRun() *Registry {
 	view := &Registry{byDefault: r.byDefault, providers: slices.Clone(r.providers)}
 	for i, p := range view.providers {
@@ -162,7 +161,7 @@ func (r *Registry) forRun() *Registry {
 	return view
 }
 
-// checkName refuses what cannot be listed one a line.
+// checkName rejects names that could not be listed one per line.
 func checkName(name string) error {
 	switch {
 	case name == "":

@@ -10,9 +10,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// Forms of a sealed value, by what its text begins with. This release writes the third,
-// and reads the second, which 0.4 wrote. One without a prefix is of release 0.3 and is
-// read only while a snapshot of it is imported (SC-8, SC-11).
+// Format prefixes of a sealed value. This release writes v3 and also reads v2, written by release 0.4. A value without
+// a prefix is from release 0.3 and is read only on import (SC-8, SC-11).
 const (
 	secondPrefix = "v2:"
 	secondScheme = "atlantide/sealed/v2"
@@ -23,11 +22,11 @@ const (
 // maxSealed bounds a value at rest, in bytes.
 const maxSealed = 16 << 20
 
-// place is what a sealed value is bound to: it opens nowhere else.
+// place is the location that a sealed value is bound to. It cannot be opened anywhere else.
 type place struct {
 	partition string
 	owner     string // the uid of a row, or the key of a committed output
-	field     string // "" of a committed output
+	field     string // "" for a committed output
 }
 
 func (p place) String() string {
@@ -37,8 +36,7 @@ func (p place) String() string {
 	return "the field '" + sourcetree.Shown(p.field) + "' of " + sourcetree.Shown(p.owner)
 }
 
-// additional is what is authenticated beside the ciphertext. Its parts hold no NUL, so no
-// two places have the same.
+// additional returns the AEAD associated data. The parts may not contain NUL, so it is unique per location.
 func (p place) additional() (string, error) {
 	parts := []string{thirdScheme, p.partition, p.owner, p.field}
 	for _, part := range parts {
@@ -49,8 +47,8 @@ func (p place) additional() (string, error) {
 	return strings.Join(parts, "\x00"), nil
 }
 
-// seal encrypts any value. Its plain form keeps integers and floats apart, so that what is
-// opened is what was sealed.
+// seal encrypts any value. The encoding distinguishes integers from floats, so that unsealing restores the value
+// exactly.
 func (r *Keyring) seal(v model.Value, at place, random io.Reader) (model.Value, error) {
 	additional, err := at.additional()
 	if err != nil {
@@ -73,15 +71,15 @@ func (r *Keyring) seal(v model.Value, at place, random io.Reader) (model.Value, 
 
 // opener opens sealed values of one place.
 type opener struct {
-	ring     func() (*Keyring, error) // asked for a sealed value only
+	ring     func() (*Keyring, error) // called only if a sealed value is found
 	at       place
 	imported bool // from a snapshot of release 0.3
 }
 
-// open is v with all that is sealed in it opened, at any depth; the rest passes through.
+// open returns v with every sealed value in it, at any depth, decrypted.
 func (o opener) open(v model.Value) (model.Value, error) { return replaced(v, o.unseal) }
 
-// reseal is v with all that is sealed in it opened, and sealed again by seal.
+// reseal returns v with every sealed value in it decrypted and passed through seal.
 func (o opener) reseal(v model.Value, seal func(plain model.Value) (model.Value, error)) (model.Value, error) {
 	return replaced(v, func(sealed any) (model.Value, error) {
 		plain, err := o.unseal(sealed)
@@ -92,7 +90,7 @@ func (o opener) reseal(v model.Value, seal func(plain model.Value) (model.Value,
 	})
 }
 
-// replaced is v with what f makes of all that is sealed in it, at any depth.
+// replaced returns a copy of v with f applied to every sealed value, at any depth.
 func replaced(v model.Value, f func(sealed any) (model.Value, error)) (model.Value, error) {
 	switch v := v.(type) {
 	case []any:
@@ -178,7 +176,7 @@ func (o opener) unsealThird(ring *Keyring, body string) (model.Value, error) {
 	return v, nil
 }
 
-// decodeSealed accepts one text per data only, so that no byte of it can be changed.
+// decodeSealed accepts only canonical base64, so that no byte of the text can be changed undetected.
 func decodeSealed(text string) ([]byte, bool) {
 	if len(text) > base64.StdEncoding.EncodedLen(maxSealed+64) {
 		return nil, false

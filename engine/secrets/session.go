@@ -11,21 +11,18 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/scrub"
 )
 
-// Options are what a Session works with.
+// Options configures a Session.
 type Options struct {
 	Registry *Registry // nil = no handle resolves
-	// Keys are the key material. Without any, nothing is sealed, and digests are such as
-	// everybody can compute (SC-9, SC-13).
+	// Keys is the key source. If it is nil, nothing is sealed and digests use a public salt (SC-9, SC-13).
 	Keys Keys
-	// Partition is the one whose state the run reads and writes: what is sealed in it
-	// opens in no other (SC-11).
+	// Partition is the run's partition. Values sealed for it cannot be opened in another (SC-11).
 	Partition string
 	Rand      io.Reader // of nonces; nil = crypto/rand
 }
 
-// Session is what one run sees of secrets: each is asked for once, and does not change
-// under the run. Only Seal and RecordDigest may create a key. A Session is safe for
-// concurrent use and is dropped at the end of its run.
+// Session is one run's view of secrets. Each secret is resolved once and keeps its value for the run. Only Seal and
+// RecordDigest may create a key. A Session is safe for concurrent use and must not outlive its run.
 type Session struct {
 	options Options
 
@@ -34,13 +31,12 @@ type Session struct {
 	unresolved error
 	told       scrub.Set
 
-	// The keys are read under a lock of their own: a file system may hang, and who asks for
-	// a secret must still be able to give up.
+	// Keys are loaded under a separate lock, so that Resolve can still be cancelled if the file system hangs.
 	loading sync.Mutex
 	ring    *Keyring // once it was loaded
 }
 
-// NewSession begins a run.
+// NewSession returns the session for one run.
 func NewSession(o Options) *Session {
 	if o.Registry == nil {
 		o.Registry = &Registry{}
@@ -50,7 +46,7 @@ func NewSession(o Options) *Session {
 	return &Session{options: o, resolved: map[model.SecretRef]*answer{}}
 }
 
-// answer is what a provider said, or will say to who has the turn.
+// answer caches the result of resolving one handle. turn is a cancellable lock on the other fields.
 type answer struct {
 	turn  chan struct{}
 	given bool
@@ -58,8 +54,7 @@ type answer struct {
 	err   error
 }
 
-// Resolve gives the value that a handle names. What a provider said, also that it has no
-// such secret, holds for the rest of the run.
+// Resolve returns the value of a handle. The result, including a provider's error, is cached for the rest of the run.
 func (s *Session) Resolve(ctx context.Context, ref model.SecretRef) (string, error) {
 	if ref.Provider == "" {
 		ref.Provider = s.options.Registry.byDefault
@@ -89,8 +84,8 @@ func (s *Session) Resolve(ctx context.Context, ref model.SecretRef) (string, err
 	return a.value.Reveal(), nil
 }
 
-// Unresolved returns the error of a handle that was asked for and did not resolve, or nil.
-// Of several it is the first by text, whatever order they were asked for in.
+// Unresolved returns the error of a handle that failed to resolve, or nil. If several failed, it returns the error
+// whose text sorts first, so that the result is deterministic.
 func (s *Session) Unresolved() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -105,7 +100,7 @@ func (s *Session) noteUnresolved(err error) {
 	}
 }
 
-// Check is how the provider is that answers for a handle which names none (RF-27).
+// Check runs the health check of the default provider (RF-27).
 func (s *Session) Check(ctx context.Context) Check {
 	r := s.options.Registry
 	p := r.provider(r.byDefault)
@@ -130,7 +125,7 @@ func (s *Session) answer(ref model.SecretRef) *answer {
 	return a
 }
 
-// Digest is the digest of a secret within a scope. It never makes a key.
+// Digest returns the digest of a secret within a scope. It never creates a key.
 func (s *Session) Digest(text, scope string) (string, error) { return s.digest(text, scope, Keys.Load) }
 
 func (s *Session) digest(text, scope string, source func(Keys) (*Keyring, error)) (string, error) {
@@ -161,20 +156,20 @@ func (s *Session) Matches(recorded, text string, scopes ...string) (bool, error)
 	return matches(recorded, text, salts, scopes), nil
 }
 
-// Unseal opens what is sealed in v, at any depth. owner is the uid of the row whose output
-// field it is, or the key of a committed output, field then being "".
+// Unseal decrypts the sealed values in v, at any depth. For a row's output, owner is the row's UID and field is the
+// output's name. For a committed output, owner is its key and field is "".
 func (s *Session) Unseal(v any, owner, field string) (any, error) {
 	return s.opener(owner, field, false).open(v)
 }
 
-// Reseal is v with what is sealed in it opened as Unseal does and sealed again by seal,
-// which is that of the place where v is brought to (SC-11).
+// Reseal decrypts the sealed values in v like Unseal and encrypts them again with seal, the Seal method of the
+// destination (SC-11).
 func (s *Session) Reseal(v any, owner, field string, seal func(v any, owner, field string) (any, error)) (any, error) {
 	return s.opener(owner, field, false).reseal(v, func(plain any) (any, error) { return seal(plain, owner, field) })
 }
 
-// Adopt is v, which release 0.3 wrote, with what is sealed in it sealed as this release
-// does. It alone opens sealed values that bear no version, and it never makes a key (ST-22).
+// Adopt converts the sealed values in v from release 0.3 to the current format. It is the only method that opens
+// unversioned values, and it never creates a key (ST-22).
 func (s *Session) Adopt(v any, owner, field string) (any, error) {
 	o := s.opener(owner, field, true)
 	return o.reseal(v, func(plain any) (any, error) {
@@ -186,8 +181,7 @@ func (s *Session) Adopt(v any, owner, field string) (any, error) {
 	})
 }
 
-// AdoptDigest marks a digest that release 0.3 wrote: it counts under the fallback salt as
-// well, which one of this release never does (ST-22).
+// AdoptDigest marks a digest from release 0.3, so that Matches also tries the fallback salt for it (ST-22).
 func (s *Session) AdoptDigest(digest string) string { return importedPrefix + digest }
 
 func (s *Session) opener(owner, field string, imported bool) opener {
@@ -200,7 +194,7 @@ func (s *Session) opener(owner, field string, imported bool) opener {
 	}}
 }
 
-// keys remembers the keys, but not that there are none: a later write may make one.
+// keys loads and caches the keyring. A missing key is not cached, because a later write may create one.
 func (s *Session) keys(source func(Keys) (*Keyring, error)) (*Keyring, error) {
 	s.loading.Lock()
 	defer s.loading.Unlock()
@@ -214,7 +208,7 @@ func (s *Session) keys(source func(Keys) (*Keyring, error)) (*Keyring, error) {
 	return s.ring, nil
 }
 
-// Format says no more than what it is, whatever the verb.
+// Format writes a fixed description, whatever the verb.
 func (s *Session) Format(f fmt.State, _ rune) { conceal(f, "secrets of a run") }
 
 // RecordDigest is Digest for a digest that will be stored: it creates the install key if
@@ -223,9 +217,8 @@ func (s *Session) RecordDigest(text, scope string) (string, error) {
 	return s.digest(text, scope, Keys.Make)
 }
 
-// Seal is v as it may lie in a store: encrypted whole, whatever it is, and bound to where
-// it lies. owner and field are those of Session.Unseal. Without key material it is v.
-// Like RecordDigest it may create the install key.
+// Seal encrypts v as a whole for storage, bound to the partition, owner and field; see Session.Unseal. Without Keys it
+// returns v unchanged. Like RecordDigest, it may create the install key.
 func (s *Session) Seal(v any, owner, field string) (any, error) {
 	if s.options.Keys == nil {
 		return v, nil
@@ -237,5 +230,5 @@ func (s *Session) Seal(v any, owner, field string) (any, error) {
 	return ring.seal(v, place{s.options.Partition, owner, field}, s.options.Rand)
 }
 
-// Seals reports whether what is sealed is encrypted: whether there is key material.
+// Seals reports whether Seal encrypts, that is, whether the session has Keys.
 func (s *Session) Seals() bool { return s.options.Keys != nil }
