@@ -6,9 +6,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Build makes the graph of edges, which name for every node what it depends on; an
-// edge may be named twice. A target that is not a node is an IRError that names both
-// ends (GR-6), a cycle a CycleError (GR-7, GR-8).
+// Build returns the graph for edges, which maps every node to its dependencies. Duplicate edges are allowed. An unknown
+// target is an IRError that names both ends (GR-6), and a cycle is a CycleError (GR-7, GR-8).
 func Build(edges map[string][]string) (*Graph, error) {
 	ids := make([]string, 0, len(edges))
 	for id := range edges {
@@ -40,7 +39,7 @@ func BuildSorted(ids []string, edges [][]string) (*Graph, error) {
 	return g, nil
 }
 
-// resolve turns the names of every node's targets into numbers.
+// resolve converts each node's target ids to sorted, distinct indexes.
 func (g *Graph) resolve(edges [][]string) ([][]int, error) {
 	total := 0
 	for _, names := range edges {
@@ -65,7 +64,7 @@ func (g *Graph) resolve(edges [][]string) ([][]int, error) {
 	return deps, nil
 }
 
-// reversed turns every edge around; the lists ascend.
+// reversed returns the reversed edges, each list in ascending order.
 func reversed(edges [][]int) [][]int {
 	counts, total := make([]int, len(edges)), 0
 	for _, targets := range edges {
@@ -140,7 +139,7 @@ type search struct {
 	low     []int
 	onStack []bool
 	stack   []int
-	path    []frame // kept from one root to the next for its space
+	path    []frame // reused between roots to save allocations
 	found   [][]string
 }
 
@@ -189,7 +188,7 @@ func (s *search) leave(root int) {
 	for s.stack[at] != root {
 		at--
 	}
-	members := s.stack[at:] // until the stack grows again
+	members := s.stack[at:] // valid until the stack grows again
 	s.stack = s.stack[:at]
 	for _, m := range members {
 		s.onStack[m] = false

@@ -77,7 +77,7 @@ func parseClass(text []rune, start int) (element, int) {
 			member.high = text[i+2]
 			i += 2
 		}
-		class.ranges = append(class.ranges, member) // one that runs backwards holds nothing
+		class.ranges = append(class.ranges, member) // a reversed range matches nothing
 	}
 	return class, end
 }
@@ -88,9 +88,9 @@ func (g glob) matches(text string) bool {
 	return g.matchesWithin(text, &steps)
 }
 
-// matchesWithin goes back to the last '*' alone, so that the work is bounded by the product
-// of the two lengths. Each comparison takes a step, and one more for
-// every member of a class; with none left nothing matches.
+// matchesWithin is like matches with a budget, and returns false if steps runs out. Each comparison costs one step,
+// plus one per member of a class. It backtracks only to the last '*', so the work is bounded by the product of the two
+// lengths.
 func (g glob) matchesWithin(text string, steps *int) bool {
 	at, pos := 0, 0
 	star, from := -1, 0

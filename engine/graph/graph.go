@@ -6,8 +6,8 @@ package graph
 
 import "container/heap"
 
-// Graph is an immutable DAG over node ids. Inside it nodes are numbers, their places
-// in the sorted ids, so that comparing numbers compares ids.
+// Graph is an immutable DAG over node ids. Internally a node is its index in the sorted ids, so comparing indexes
+// compares ids.
 type Graph struct {
 	ids        []string // sorted by code point (GR-5)
 	index      map[string]int
@@ -69,7 +69,7 @@ func (g *Graph) sorted(before, after [][]int) []string {
 	return order
 }
 
-// start counts for every node what comes before it; ready are those with nothing.
+// start returns the number of predecessors of each node, and the nodes that have none.
 func (g *Graph) start(before [][]int) (waiting []int, ready queue) {
 	waiting = make([]int, len(g.ids))
 	for node := range g.ids {
@@ -81,9 +81,8 @@ func (g *Graph) start(before [][]int) (waiting []int, ready queue) {
 	return waiting, ready
 }
 
-// Closure is the seeds and everything that can be reached from them, along
-// dependencies or, reversed, along dependents; sorted. Seeds that are not nodes are
-// left out (GR-18).
+// Closure returns the seeds and everything that can be reached from them, along dependencies or, reversed, along
+// dependents; sorted. Seeds that are not nodes are left out (GR-18).
 func (g *Graph) Closure(seeds []string, reverse bool) []string {
 	edges := g.deps
 	if reverse {

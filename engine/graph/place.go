@@ -2,19 +2,19 @@ package graph
 
 import "container/heap"
 
-// Place is the number of a node among the sorted ids, which is where it stands in any
-// other list that is sorted by the same ids.
+// Place returns the index of a node in the sorted ids, which is also its index in any other list sorted by the same
+// ids.
 func (g *Graph) Place(id string) (int, bool) {
 	place, ok := g.index[id]
 	return place, ok
 }
 
-// DepsAt are the places of what the node at a place depends on, sorted. The caller must
-// not change the list.
+// DepsAt returns the sorted indexes of the dependencies of the node at index place. The caller must not modify the
+// list.
 func (g *Graph) DepsAt(place int) []int { return g.deps[place] }
 
-// Downstream lists, by place, the seeds and everything that depends on them, dependencies
-// first. The work is in proportion to that part of the graph.
+// Downstream returns the indexes of the seeds and all their transitive dependents, dependencies first. It visits only
+// that part of the graph.
 func (g *Graph) Downstream(seeds []int) []int {
 	if len(seeds) == 0 {
 		return nil
@@ -48,7 +48,7 @@ func (g *Graph) Downstream(seeds []int) []int {
 		}
 	}
 	heap.Init(&ready)
-	order := part[:0] // its nodes are counted in waiting by now
+	order := part[:0] // reuse part, which is no longer needed
 	for len(ready) > 0 {
 		node := heap.Pop(&ready).(int)
 		order = append(order, node)

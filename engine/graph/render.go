@@ -9,10 +9,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// Mark is a way in which a rendering lets a node stand out.
+// Mark highlights a node in a rendering.
 type Mark string
 
-// The marks there are: what is about to happen to a node.
+// Marks for the planned action of a node.
 const (
 	MarkCreate  Mark = "create"
 	MarkUpdate  Mark = "update"
@@ -20,8 +20,7 @@ const (
 	MarkDelete  Mark = "delete"
 )
 
-// colours of a mark, as fill and stroke; what goes away is dashed as well, for who does
-// not tell the colours apart.
+// colours is the style of a mark. Destructive actions are also dashed, for colour-blind readers.
 type colours struct {
 	mark         Mark
 	fill, stroke string
@@ -35,9 +34,9 @@ var marked = []colours{
 	{MarkDelete, "#fadadd", "#b3202c", true},
 }
 
-// Mermaid is the graph as Mermaid text, a box a stack (cli.md §11). marks are by id; a
-// node that only they name, as one that is to be deleted, is drawn by its whole id. With
-// marks the text is the one without them and more lines after it.
+// Mermaid renders the graph as Mermaid, with one subgraph per stack (cli.md §11). marks is keyed by id. A marked node
+// that is not in the graph, such as one to be deleted, is labelled with its full id. Marks only append lines to the
+// unmarked output.
 func Mermaid(g *Graph, marks map[string]Mark) string {
 	var b strings.Builder
 	b.WriteString("graph LR")
@@ -89,8 +88,8 @@ func (g *Graph) mermaidMarks(b *strings.Builder, ids []string, marks map[string]
 	}
 }
 
-// DOT is the graph in Graphviz's language, nodes by their ids (cli.md §11). With marks,
-// as for Mermaid, there are more lines before its closing brace.
+// DOT renders the graph in Graphviz's DOT language, naming nodes by id (cli.md §11). marks is as for Mermaid, and only
+// adds lines before the closing brace.
 func DOT(g *Graph, marks map[string]Mark) string {
 	var b strings.Builder
 	b.WriteString("digraph atlantide {\n  rankdir=LR;\n  node [shape=box];\n")
@@ -116,7 +115,7 @@ func DOT(g *Graph, marks map[string]Mark) string {
 	return b.String()
 }
 
-// others are the nodes that only the marks name, sorted.
+// others returns the sorted ids that are marked but not in the graph.
 func (g *Graph) others(marks map[string]Mark) []string {
 	var others []string
 	for id := range marks {
@@ -128,18 +127,16 @@ func (g *Graph) others(marks map[string]Mark) []string {
 	return others
 }
 
-// Ids are made of names and hold nothing that needs it; those of a state may be anything.
+// mermaidText quotes and escapes a label. Ids from a config need no escaping, but ids from state can contain anything.
 func mermaidText(s string) string { return `"` + mermaidEscapes.Replace(safetext.Name(s)) + `"` }
 
-// mermaidEscapes keep a text out of what a label may hold besides: the end of its quotes,
-// entities, HTML, Markdown, formulas, line breaks, and directives, which count wherever
-// they stand in a diagram.
+// mermaidEscapes neutralizes what Mermaid would interpret in a label: quotes, entities, HTML, Markdown, formulas, line
+// breaks, and directives, which take effect anywhere in a diagram.
 var mermaidEscapes = strings.NewReplacer(
 	`"`, "#quot;", "#", "#35;", "&", "#amp;", "<", "#lt;", ">", "#gt;", "`", "#96;", "$", "#36;", `\`, "#92;", "%", "#37;", "{", "#123;", "}", "#125;",
 )
 
-// dotText is a quoted text, in which Graphviz takes a backslash for the start of an
-// escape and an ampersand for that of an entity.
+// dotText quotes s for DOT, where a backslash starts an escape and an ampersand an entity.
 func dotText(s string) string { return `"` + dotEscapes.Replace(safetext.Name(s)) + `"` }
 
 var dotEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "&", "&amp;")

@@ -49,7 +49,7 @@ func Select(patterns, known []string) ([]string, error) {
 	return ids, nil
 }
 
-// match takes what it needs from steps, and gives up when there are none left.
+// match returns the ids that pattern matches. It charges steps and returns nil if they run out.
 func match(pattern string, known []string, steps *int) []string {
 	for _, id := range []string{pattern, model.DefaultStack + ":" + pattern} {
 		if _, found := slices.BinarySearch(known, id); found {

@@ -8,29 +8,24 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Walk runs work once per node, after it is done for everything that the node
-// depends on (reversed: for everything that depends on the node), for at most
-// parallelism nodes at a time. A node takes a slot only when nothing holds it back
-// any more, so parallelism 1 never locks up. Slots are given in the order in which
-// nodes became ready, and of those that did at once to the smallest id (GR-12): what
-// waits longest is never overtaken.
+// Walk calls work once per node, after work has finished for all its dependencies (or dependents, if reverse is set),
+// with at most parallelism calls at a time. Only ready nodes take a slot, so a parallelism of 1 cannot deadlock. Slots
+// are granted in the order in which nodes became ready, with ties going to the smallest id (GR-12).
 //
-// After work failed somewhere, or ctx ended, no further node starts; Walk returns
-// when everything that started has returned (GR-14, GR-15). Work in flight is not
-// cut short by either: it gets the values of ctx without its end (GR-17), and a
-// caller that must be able to stop a call binds work to a context of its own.
+// Once work fails or ctx is done, no further node starts, and Walk returns when all running calls have (GR-14, GR-15).
+// Running calls are not interrupted: their context has the values of ctx but not its cancellation (GR-17). A caller
+// that needs to stop them must use a context of its own.
 //
-// The errors of work are returned together, by node id; where ctx ended before
-// every node had started, its cause comes last. A parallelism below 1 is refused
-// before anything starts (GR-13).
+// The errors of work are joined in order of node id. If ctx ended before every node had started, its cause comes last.
+// A parallelism below 1 is rejected before anything starts (GR-13).
 func (g *Graph) Walk(ctx context.Context, parallelism int, reverse bool, work func(ctx context.Context, id string) error) error {
 	call := context.WithoutCancel(ctx)
 	return g.Pipeline(ctx, parallelism, 0, reverse, func(id string, _ *Slot) error { return work(call, id) })
 }
 
-// Pipeline is Walk for work of which only the middle needs a slot. Up to lookahead further
-// nodes are at work without one: they prepare before Slot.Wait, or finish after Slot.Release.
-// A node is done, for those that depend on it, when its work has returned.
+// Pipeline is like Walk for work that needs a slot only part of the time. Up to lookahead additional nodes run without
+// a slot, preparing before Slot.Wait or finishing after Slot.Release. A node's dependents become ready when its work
+// returns.
 func (g *Graph) Pipeline(ctx context.Context, parallelism, lookahead int, reverse bool, work func(id string, slot *Slot) error) error {
 	if parallelism < 1 {
 		return model.Errorf(model.AtlantideError, model.ClassUser, "parallelism must be at least 1, not %d", parallelism)
@@ -62,8 +57,7 @@ func (g *Graph) Pipeline(ctx context.Context, parallelism, lookahead int, revers
 	}
 }
 
-// Slot is one node's turn among those that may be at work at once. Only the goroutine of that
-// node may use it.
+// Slot is a node's claim on one unit of parallelism. Only that node's goroutine may use it.
 type Slot struct {
 	decided  chan struct{} // closed once granted is final
 	granted  bool
@@ -103,14 +97,14 @@ type result struct {
 	done, frees bool
 }
 
-// walk is what the caller's goroutine keeps; the others only report to results.
+// walk is the scheduler state. Only the calling goroutine touches it; workers send to results.
 type walk struct {
 	before, after [][]int
 	waiting       []int
-	ready         []int   // in the order in which they became it
-	queue         []*Slot // of nodes that are at work and wait for their turn
-	running       int     // nodes at work, with or without a slot
-	free, granted int     // slots: now, and given so far
+	ready         []int   // in the order in which they became ready
+	queue         []*Slot // running nodes that wait for a slot
+	running       int     // running nodes, with or without a slot
+	free, granted int     // slots available now, and granted in total
 	results       chan result
 	failed        []result
 }
@@ -133,7 +127,7 @@ func (w *walk) grant() {
 	}
 }
 
-// stop turns away every node that has not had its turn.
+// stop denies a slot to every node that has not had one.
 func (w *walk) stop() {
 	for _, slot := range w.queue {
 		close(slot.decided)

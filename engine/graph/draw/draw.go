@@ -1,8 +1,7 @@
-// Package draw turns a graph into a picture. It stands apart from package graph so that
-// the layout engine is linked into what draws, and into nothing else.
+// Package draw renders a graph as an image. It is separate from package graph so that only programs that draw link the
+// layout engine.
 //
-// It must never take a text that somebody else wrote in the layout engine's language:
-// that language can name files.
+// It must never accept DOT from an untrusted source, because DOT can refer to files.
 package draw
 
 import (
@@ -16,20 +15,20 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// By now the layout engine is initialised.
+// go-graphviz is initialised by now, so TMPDIR can be restored.
 func init() { //nolint:gochecknoinits // see cachedir
-	_ = cachedir.Leave() // fails for values that the environment cannot have held
+	_ = cachedir.Leave() // cannot fail for a value read from the environment
 }
 
-// What is drawn at most: the layout takes some seconds at these sizes, grows faster than
-// the graph, and cannot be stopped. Nobody can read a larger picture either.
+// Size limits of a drawn graph. Layout takes seconds at these sizes, grows faster than linearly and cannot be
+// cancelled. A larger image would be unreadable anyway.
 const (
 	MaxNodes = 500
 	MaxEdges = 1000
 )
 
-// SVG draws the graph of graph.DOT. The same graph and marks give the same bytes. One
-// that is too large is an AtlantideError that says how to go on.
+// SVG renders the output of graph.DOT as SVG, deterministically. A graph that is too large is an AtlantideError that
+// suggests an alternative.
 func SVG(ctx context.Context, g *graph.Graph, marks map[string]graph.Mark) (svg []byte, err error) {
 	if err := drawable(g, marks); err != nil {
 		return nil, err

@@ -1,12 +1,10 @@
-// Package cachedir keeps the layout engine from loading machine code that somebody else
-// may have written. When go-graphviz is initialised it compiles its module, and keeps
-// the code in, or takes it from, a folder of a fixed name in the system's temporary
-// folder, which any local user can make first; it has no option for that. So the
-// temporary folder is, for as long as it is initialised, one of the user's own.
+// Package cachedir keeps go-graphviz from loading machine code written by another user. During initialisation,
+// go-graphviz caches its compiled module under a fixed name in the system's temporary directory, where any local user
+// can plant it, and it has no option to change that. This package points TMPDIR at a private directory until Leave is
+// called.
 //
-// The language initialises packages in the order of their import paths as far as
-// imports allow, so this one, which imports nothing beyond the standard library, comes
-// before go-graphviz. It must stay so: a test holds it.
+// Go initialises packages in import path order as far as dependencies allow. This package imports only the standard
+// library and therefore runs before go-graphviz. A test enforces that.
 package cachedir
 
 import (
@@ -14,13 +12,12 @@ import (
 	"path/filepath"
 )
 
-// variable names the temporary folder on systems on which users share one.
+// variable is the environment variable for the temporary directory, on systems where users share one.
 const variable = "TMPDIR"
 
 var before, wasSet = os.LookupEnv(variable)
 
-// A folder of the user's own takes the place of the temporary one. Where there is none,
-// it is one that nothing can be made in, and no code is kept.
+// Point TMPDIR at the user's cache directory. If there is none, use the null device, which disables caching.
 func init() { //nolint:gochecknoinits // what it comes before is an init
 	dir, err := os.UserCacheDir()
 	if err == nil {
@@ -30,10 +27,10 @@ func init() { //nolint:gochecknoinits // what it comes before is an init
 	if err != nil {
 		dir = os.DevNull
 	}
-	_ = os.Setenv(variable, dir) // fails for names and values that are none
+	_ = os.Setenv(variable, dir) // fails only for an invalid name or value
 }
 
-// Leave puts the temporary folder back.
+// Leave restores TMPDIR.
 func Leave() error {
 	if !wasSet {
 		return os.Unsetenv(variable)
