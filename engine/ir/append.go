@@ -1,8 +1,7 @@
 package ir
 
-// AppendCanonical is CanonicalJSON that appends to dst, for who makes many of them; of a
-// text it allocates nothing beyond what dst lacks. dst is returned as it was beside an
-// error.
+// AppendCanonical is like CanonicalJSON but appends to dst. For a string it allocates only if dst must grow. On error
+// it returns dst unchanged.
 func AppendCanonical(dst []byte, v any) ([]byte, error) {
 	if s, ok := v.(string); ok {
 		e := encoder{out: dst}
@@ -18,7 +17,7 @@ func AppendCanonical(dst []byte, v any) ([]byte, error) {
 	return append(dst, data...), nil
 }
 
-// NodeHash is the Merkle hash of one node, given those of its dependencies (GR-4).
+// NodeHash returns the Merkle hash of one node, given those of its dependencies (GR-4).
 func NodeHash(n *Node, hashes map[string]string) (string, error) {
 	var e encoder
 	if err := e.merkle(n, hashes); err != nil {

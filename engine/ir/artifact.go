@@ -8,14 +8,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Artifact is a compiled config as one file carries it, from where it was built to
-// where it is deployed (cli.md §15). It holds handles and never a value of a secret.
+// Artifact is a compiled config in the form of one portable file, built in one place and deployed in another (cli.md
+// §15). It contains secret handles but never secret values.
 type Artifact struct {
 	Document *Document
 	Hash     string            // hex SHA-256 of Document.Canonical
 	Pins     map[string]string // provider → version, of every provider that a node names
-	// ComponentPins are the commits of the components in the lock of where it was
-	// built, by alias. They say what went in; nothing is fetched by them.
+	// ComponentPins maps each component alias to its commit in the lock file at build time. It is informational;
+	// nothing is fetched from it.
 	ComponentPins map[string]string
 	Policies      []PolicyBinding // in declaration order
 	Outputs       []Output        // sorted by key
@@ -26,18 +26,18 @@ type Artifact struct {
 // ArtifactFormat is the version of the file's layout.
 const ArtifactFormat = 1
 
-// Bounds of an artifact, of the file that is written and of the one that is read.
+// Limits of an artifact, for writing and reading.
 const (
-	// DefaultArtifactBytes is the size that a file may have unless told otherwise.
+	// DefaultArtifactBytes is the default maximum file size.
 	DefaultArtifactBytes = 64 << 20
-	// DefaultArtifactNodes is how many nodes it may hold unless told otherwise.
+	// DefaultArtifactNodes is the default maximum number of nodes.
 	DefaultArtifactNodes = 100_000
 
-	// maxArtifactDepth bounds nesting, that of the file's own layout included. It is
-	// what a state store takes of a value, and room for the layout.
+	// maxArtifactDepth limits nesting. It is the depth that a state store accepts for a value, plus room for the file's
+	// own structure.
 	maxArtifactDepth = 1024
-	// maxArtifactValues bounds the memory that a small file may ask for: "[]," is three
-	// bytes there and some sixty here, and `{"a":1},` some four hundred. weigh counts them.
+	// maxArtifactValues limits the memory that a small file can demand: "[]," is three bytes in the file but about
+	// sixty in memory, and `{"a":1},` about four hundred. weigh enforces it.
 	maxArtifactValues = 3_000_000
 	// maxArtifactKey is the length of a node id and of an output's key in bytes.
 	maxArtifactKey = 1024
@@ -57,8 +57,7 @@ const (
 	keyEnvironments  = "environments"
 )
 
-// NewArtifact takes from a compilation what an artifact carries. The inputs are not in
-// it: what they made is.
+// NewArtifact returns the artifact of a compilation. It contains the evaluated result but not the inputs.
 func NewArtifact(c *Compilation, componentPins map[string]string) *Artifact {
 	return &Artifact{
 		Document:      c.Document,
@@ -72,7 +71,7 @@ func NewArtifact(c *Compilation, componentPins map[string]string) *Artifact {
 	}
 }
 
-// Compilation is what a plan takes. order names every node after its dependencies.
+// Compilation converts the artifact to a compilation for planning. order lists every node after its dependencies.
 func (a *Artifact) Compilation(order []string) (*Compilation, error) {
 	hashes, err := Hashes(a.Document, order)
 	if err != nil {
@@ -90,12 +89,11 @@ func (a *Artifact) Compilation(order []string) (*Compilation, error) {
 	}, nil
 }
 
-// Encode writes the file. The same artifact gives the same bytes everywhere. What
-// would have more than maxBytes, 0 for the default, is refused.
+// Encode encodes the artifact deterministically. It fails if the result would exceed maxBytes; 0 selects the default.
 func (a *Artifact) Encode(maxBytes int) ([]byte, error) {
 	file := a.file()
 	count := artifactWriter{limit: limit(maxBytes, DefaultArtifactBytes), counting: true}
-	if err := count.value(file, 0); err != nil { // before there is a text of any size
+	if err := count.value(file, 0); err != nil { // measure first, before allocating the output
 		return nil, err
 	}
 	w := artifactWriter{limit: count.limit, out: make([]byte, 0, count.size())}
@@ -105,7 +103,7 @@ func (a *Artifact) Encode(maxBytes int) ([]byte, error) {
 	return w.out, nil
 }
 
-// file is the whole file as a value.
+// file returns the whole file as a value.
 func (a *Artifact) file() map[string]any {
 	outputs := make(map[string]any, len(a.Outputs))
 	for _, o := range a.Outputs {
@@ -134,8 +132,7 @@ func (a *Artifact) file() map[string]any {
 	return file
 }
 
-// environments are those of nodes and outputs, by id and key, where the stack's name does
-// not say the same (GR-25).
+// environments maps node ids and output keys to their environments, where these differ from the stack name (GR-25).
 func (a *Artifact) environments() map[string]string {
 	environments := map[string]string{}
 	note := func(key, environment string) {
@@ -164,7 +161,7 @@ func (b *PolicyBinding) stored() map[string]any {
 	return map[string]any{"name": b.Name, "level": b.Level, "types": types, "params": params}
 }
 
-// pinned are the provider versions that the nodes were compiled with.
+// pinned returns the provider versions that the nodes were compiled with.
 func (d *Document) pinned() map[string]string {
 	pins := map[string]string{}
 	for i := range d.Nodes {
@@ -173,7 +170,7 @@ func (d *Document) pinned() map[string]string {
 	return pins
 }
 
-// malformed is the refusal of a file.
+// malformed returns an ArtifactError.
 func malformed(format string, args ...any) *model.Error {
 	return model.Errorf(model.ArtifactError, model.ClassUser, format, args...)
 }

@@ -7,9 +7,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Check holds an artifact against the providers that are here: the versions that it
-// pins must be compatible with theirs, and each node one that a config could declare
-// today. A provider or a type that is not here is a RegistryError, anything else an
+// Check validates the artifact against the registered providers: its pinned versions must be compatible, and every node
+// must be valid under the current schemas. A missing provider or type is a RegistryError; any other problem is an
 // ArtifactError.
 func (a *Artifact) Check(schemas *model.Schemas) error {
 	for _, name := range sortedKeys(a.Pins) {
@@ -43,8 +42,8 @@ func (a *Artifact) Check(schemas *model.Schemas) error {
 	return a.checkReferences(schemas)
 }
 
-// checkReferences wants every reference, of nodes and of outputs, to read what the type of
-// its node has. Types of all nodes are known by now.
+// checkReferences verifies that every reference in nodes and outputs names a field of its target's type. The types of
+// all nodes must have been checked.
 func (a *Artifact) checkReferences(schemas *model.Schemas) error {
 	for i := range a.Document.Nodes {
 		n := &a.Document.Nodes[i]
@@ -62,7 +61,7 @@ func (a *Artifact) checkReferences(schemas *model.Schemas) error {
 	return nil
 }
 
-// dangling is the first reference in v to what no node has.
+// dangling returns the first reference in v to a missing node or field.
 func (a *Artifact) dangling(v model.Value, schemas *model.Schemas) (model.Reference, bool) {
 	for _, ref := range model.References(v) {
 		if n := a.Document.Node(ref.NodeID); n == nil || schemas.Type(n.Type).Field(ref.Output) == nil {
@@ -72,8 +71,8 @@ func (a *Artifact) dangling(v model.Value, schemas *model.Schemas) (model.Refere
 	return model.Reference{}, false
 }
 
-// checkPins wants the pins to be of the providers that the nodes name: pins are outside
-// of the hash, what the nodes say is not.
+// checkPins verifies that the pins match the providers and versions of the nodes. The hash covers the nodes but not the
+// pins.
 func (a *Artifact) checkPins() error {
 	named := a.Document.pinned()
 	for i := range a.Document.Nodes {
@@ -95,8 +94,8 @@ func unregistered(format string, args ...any) *model.Error {
 	return model.Errorf(model.RegistryError, model.ClassUser, format, args...)
 }
 
-// compatible reports whether what was compiled with one version of a provider runs with
-// another (DF-25): the same major and not older; before 1.0 only the same.
+// compatible reports whether a config compiled with version pinned of a provider can run with version running (DF-25).
+// That requires the same major version and no downgrade; before 1.0, the same version.
 func compatible(pinned, running string) bool {
 	p, okPinned := version(pinned)
 	r, okRunning := version(running)
@@ -114,7 +113,7 @@ func compatible(pinned, running string) bool {
 	}
 }
 
-// version takes a three-part version apart (providers.md 1.1).
+// version parses a three-part version (providers.md 1.1).
 func version(text string) (v [3]uint64, ok bool) {
 	parts := strings.Split(text, ".")
 	if len(text) > 64 || len(parts) != len(v) {

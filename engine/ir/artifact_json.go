@@ -10,16 +10,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// decodeJSON reads one JSON document from a source that is not trusted into a Value.
-// What readers of JSON understand in different ways is refused: a key that occurs
-// twice, bytes that are not UTF-8, half a surrogate pair, a number that no double and
-// no 64-bit integer holds. A lone surrogate is an IRError (cli.md §15), anything else
-// an ArtifactError.
+// decodeJSON decodes an untrusted JSON document. It rejects input that JSON parsers disagree on: duplicate keys,
+// invalid UTF-8, lone surrogates, and numbers that fit neither a float64 nor an int64. A lone surrogate is an IRError
+// (cli.md §15), anything else an ArtifactError.
 func decodeJSON(data []byte) (model.Value, error) {
 	if !utf8.Valid(data) {
 		return nil, malformed("the artifact is not JSON: it holds bytes that are not UTF-8")
 	}
-	if err := json.Unmarshal(data, new(syntaxOnly)); err != nil { // of all of it, before anything is built
+	if err := json.Unmarshal(data, new(syntaxOnly)); err != nil { // check all the syntax before building any value
 		return nil, malformed("the artifact is not JSON: %w", err)
 	}
 	if loneSurrogate(data) {
@@ -33,7 +31,7 @@ func decodeJSON(data []byte) (model.Value, error) {
 	return d.value()
 }
 
-// syntaxOnly takes any JSON and keeps nothing of it.
+// syntaxOnly accepts any valid JSON and discards it.
 type syntaxOnly struct{}
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -99,7 +97,7 @@ func (d *jsonReader) object() (model.Value, error) {
 	return members, d.end()
 }
 
-// key is text, one copy for all objects. What is kept that way is bounded.
+// key interns a short object key. The table has a bounded size.
 func (d *jsonReader) key(text string) string {
 	if kept, ok := d.keys[text]; ok {
 		return kept
@@ -118,8 +116,8 @@ func (d *jsonReader) end() error {
 	return nil
 }
 
-// loneSurrogate reports whether a text of JSON escapes half a surrogate pair, which
-// the decoder would replace without a word. A backslash occurs in strings only.
+// loneSurrogate reports whether valid JSON contains an escaped, unpaired surrogate, which the decoder would silently
+// replace. It relies on backslashes occurring only in strings.
 func loneSurrogate(data []byte) bool {
 	for i := 0; i < len(data); i++ {
 		if data[i] != '\\' {

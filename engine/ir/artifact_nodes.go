@@ -9,8 +9,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// document reads the stored IR and holds it to what every compiled document is: nodes
-// in order, each with the id, the type and the edges that it says (GR-1…GR-6).
+// document decodes the stored IR and checks the invariants of a compiled document: sorted nodes with consistent ids,
+// types and edges (GR-1…GR-6).
 func (r *artifactReader) document(file map[string]any, maxNodes int) *Document {
 	stored := r.object(file[keyIR], keyIR)
 	if r.err != nil {
@@ -67,7 +67,7 @@ func (r *artifactReader) node(item any, n *Node, what string) {
 	r.identity(n, what)
 }
 
-// identity holds id, type, provider and kind of a node together.
+// identity checks that a node's id, type, provider and kind are consistent.
 func (r *artifactReader) identity(n *Node, what string) {
 	class, ok := strings.CutPrefix(n.Type, n.Provider+".")
 	switch {
@@ -88,20 +88,20 @@ func ValidID(id, nodeType string) bool {
 	return len(id) <= maxArtifactKey && id == model.NodeID(stack, nodeType, name) && model.ValidName(stack) && validLocalName(name)
 }
 
-// validLocalName is ValidName of any length: prefixes of components add to a name, and
-// the id as a whole is bounded.
+// validLocalName is like model.ValidName without the length limit. Component prefixes lengthen a name, and the whole id
+// has its own limit.
 func validLocalName(name string) bool {
 	for len(name) > model.MaxName {
 		if !model.ValidName(name[:model.MaxName]) {
 			return false
 		}
-		name = "a" + name[model.MaxName:] // what goes on may begin with a digit
+		name = "a" + name[model.MaxName:] // the remainder may start with a digit
 	}
 	return model.ValidName(name)
 }
 
-// edges wants every edge to end at a node, and exactly the dependencies that the
-// properties read: a reference without its edge would be resolved too early.
+// edges checks that every edge ends at a node, and that the dependencies are exactly the nodes that the properties
+// refer to. A reference without an edge would be resolved too early.
 func (r *artifactReader) edges(doc *Document, n *Node) {
 	for _, list := range [][]string{n.Dependencies, n.DependsOn} {
 		for _, id := range list {

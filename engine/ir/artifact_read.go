@@ -9,19 +9,17 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// ArtifactLimits bound what ReadArtifact takes; 0 stands for the default.
+// ArtifactLimits limits the input of ReadArtifact. A zero field selects the default.
 type ArtifactLimits struct {
 	MaxBytes int
 	MaxNodes int
 }
 
-// ReadArtifact reads a file that Encode wrote, here or elsewhere: how the JSON is laid
-// out and how its texts are escaped is free, everything else is not. The hash is
-// computed again. A file that is not whole and right in every part is an ArtifactError
-// and gives nothing, save for a lone surrogate, which is an IRError (cli.md §15).
+// ReadArtifact decodes and strictly validates a file written by Encode, and verifies its hash. Only the JSON layout and
+// string escaping may vary. Any defect is an ArtifactError, except for a lone surrogate, which is an IRError (cli.md
+// §15).
 //
-// Whether the nodes form a graph without cycles, and whether there are providers for
-// them, is not known here.
+// It does not check that the graph is acyclic or that the providers are available.
 func ReadArtifact(data []byte, limits ArtifactLimits) (*Artifact, error) {
 	if most := limit(limits.MaxBytes, DefaultArtifactBytes); len(data) > most {
 		return nil, malformed("the artifact has %d bytes, more than the %d that are read", len(data), most)
@@ -85,8 +83,7 @@ func formatIs(m map[string]any, key string, version int64, what string) error {
 	return nil
 }
 
-// artifactReader takes values apart and keeps the first thing that is wrong; after it
-// what is read means nothing.
+// artifactReader extracts typed values and keeps the first error. Results are meaningless after an error.
 type artifactReader struct{ err *model.Error }
 
 func (r *artifactReader) fail(format string, args ...any) {
@@ -95,8 +92,8 @@ func (r *artifactReader) fail(format string, args ...any) {
 	}
 }
 
-// keys wants every key of required, and no other than those and the optional ones: a
-// key that this release does not know may mean something to the one that wrote it.
+// keys checks that m has every required key and no others except optional ones. An unknown key may be significant to
+// the release that wrote it.
 func (r *artifactReader) keys(what string, m map[string]any, required, optional []string) {
 	for _, key := range required {
 		if _, ok := m[key]; !ok {
@@ -134,7 +131,7 @@ func (r *artifactReader) text(m map[string]any, key, what string) string {
 	return s
 }
 
-// flag is false for a key that is absent.
+// flag reads a boolean, or returns false if the key is absent.
 func (r *artifactReader) flag(m map[string]any, key, what string) bool {
 	v, given := m[key]
 	b, ok := v.(bool)
@@ -144,7 +141,7 @@ func (r *artifactReader) flag(m map[string]any, key, what string) bool {
 	return b
 }
 
-// texts is empty for a key that is absent.
+// texts reads a list of strings, or returns nil if the key is absent.
 func (r *artifactReader) texts(m map[string]any, key, what string) []string {
 	v, given := m[key]
 	if !given {
@@ -213,9 +210,8 @@ func (r *artifactReader) outputs(file map[string]any) []Output {
 	return outputs
 }
 
-// outputReferences wants every reference of an output to lead to a node: the hash does not
-// cover outputs, and one that never resolves would keep what is committed (EX-19) without
-// a word.
+// outputReferences checks that every reference in an output names a node. The hash does not cover outputs, and an
+// output that never resolves would silently keep its committed value (EX-19).
 func (r *artifactReader) outputReferences(a *Artifact) {
 	if r.err != nil {
 		return
@@ -229,14 +225,14 @@ func (r *artifactReader) outputReferences(a *Artifact) {
 	}
 }
 
-// canonical wants a value that digests can be made of.
+// canonical checks that v has a canonical form, so that it can be digested.
 func (r *artifactReader) canonical(v any, what string) {
 	if _, err := CanonicalJSON(v); err != nil {
 		r.fail("%s: %w", what, err)
 	}
 }
 
-// sorted wants texts in order, none twice.
+// sorted reads a list of strings that must be sorted and distinct.
 func (r *artifactReader) sorted(m map[string]any, key, what string) []string {
 	texts := r.texts(m, key, what)
 	for i := 1; i < len(texts); i++ {
@@ -247,7 +243,7 @@ func (r *artifactReader) sorted(m map[string]any, key, what string) []string {
 	return texts
 }
 
-// componentPins are what a lock file pins.
+// componentPins checks that each pin has a valid alias and commit.
 func (r *artifactReader) componentPins(pins map[string]string) {
 	for _, alias := range sortedKeys(pins) {
 		if !model.ValidAlias(alias) || !model.ValidCommit(pins[alias]) {
@@ -256,8 +252,8 @@ func (r *artifactReader) componentPins(pins map[string]string) {
 	}
 }
 
-// environmentsOf gives nodes and outputs the environments that the file names, and those
-// that it does not name the one that their stack is called like, if there is one (GR-25).
+// environmentsOf sets the environment of each node and output: the one that the file gives, or else the declared
+// environment with the same name as its stack (GR-25).
 func (r *artifactReader) environmentsOf(file map[string]any, a *Artifact) {
 	if r.err != nil {
 		return
@@ -292,9 +288,8 @@ func (r *artifactReader) environmentsOf(file map[string]any, a *Artifact) {
 	}
 }
 
-// environments are both there or both empty. A file of an older release that covers some
-// environments does not say which there are beside them, and a deploy of it would
-// delete what the others own.
+// environments checks that the selected and declared environments are both present or both empty. Older releases
+// recorded only the selected ones, and deploying such a file would delete the resources of the others.
 func (r *artifactReader) environments(a *Artifact) {
 	if len(a.EnvsSelected) > 0 && len(a.EnvsDeclared) == 0 {
 		r.fail("the artifact was built for the environments %+.200q and does not say which the config declares, so that a deploy would delete the others; "+

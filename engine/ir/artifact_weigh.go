@@ -1,16 +1,15 @@
 package ir
 
-// What a value weighs in memory, in units of the plainest one: with what reading it
-// leaves behind, about 130 bytes.
+// Memory weights of decoded values. One unit is the simplest value: about 130 bytes, including garbage from decoding.
 const (
-	textUnit      = 32 // bytes of a text that weigh as a value
-	objectWeight  = 2  // of an object that is not empty, with room for eight members
+	textUnit      = 32 // string bytes per unit
+	objectWeight  = 2  // a non-empty object, with room for eight members
 	membersInside = 8
-	memberWeight  = 2 // of each further member, beside its value
+	memberWeight  = 2 // each further member, excluding its value
 )
 
-// weigh refuses JSON whose values would take too much memory or nest too deeply, before
-// any of them is made. The syntax of data is known to be good; nothing is allocated.
+// weigh rejects JSON that nests too deeply or would take too much memory once decoded. data must be valid JSON. It does
+// not allocate.
 func weigh(data []byte) error {
 	var w scale
 	for i := 0; i < len(data); i++ {
@@ -20,7 +19,7 @@ func weigh(data []byte) error {
 		case '"':
 			end := stringEnd(data, i)
 			w.add(1 + (end-i)/textUnit)
-			i = end // a key gives the value back at its colon
+			i = end // if this is a key, member refunds one unit at the colon
 		case ':':
 			w.member()
 		case '[', '{':
@@ -42,15 +41,15 @@ func weigh(data []byte) error {
 	return nil
 }
 
-// scale adds up what values weigh.
+// scale sums the weights of values.
 type scale struct {
 	total   int
 	depth   int
 	tooDeep bool
-	members [maxArtifactDepth + 1]int // of the containers that are open
+	members [maxArtifactDepth + 1]int // member counts of the open containers
 }
 
-// add weighs a value that stands where the scale is.
+// add adds the weight of a value at the current depth.
 func (s *scale) add(n int) {
 	s.total += n
 	s.tooDeep = s.tooDeep || s.depth > maxArtifactDepth
@@ -64,7 +63,7 @@ func (s *scale) open() {
 	s.depth++
 }
 
-// member follows a key.
+// member accounts for an object member, after its key.
 func (s *scale) member() {
 	s.total--
 	n := &s.members[s.depth-1]
@@ -76,7 +75,7 @@ func (s *scale) member() {
 	}
 }
 
-// stringEnd is the place of the quote that ends the string that begins at i.
+// stringEnd returns the index of the closing quote of the string that starts at i.
 func stringEnd(data []byte, i int) int {
 	for i++; i < len(data) && data[i] != '"'; i++ {
 		if data[i] == '\\' {
@@ -86,7 +85,7 @@ func stringEnd(data []byte, i int) int {
 	return i
 }
 
-// scalarEnd is the place of the last byte of the number or word that begins at i.
+// scalarEnd returns the index of the last byte of the number or literal that starts at i.
 func scalarEnd(data []byte, i int) int {
 	for i+1 < len(data) {
 		switch data[i+1] {

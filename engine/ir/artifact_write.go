@@ -15,14 +15,14 @@ import (
 type artifactWriter struct {
 	out      []byte
 	limit    int
-	counting bool // only how much is written is of interest
-	counted  int  // bytes that out held before
+	counting bool // only measure the output
+	counted  int  // bytes already discarded from out
 }
 
 func (w *artifactWriter) size() int { return w.counted + len(w.out) }
 
-// value refuses what is too large while it grows: the indentation alone can make a
-// file a thousand times the size of what it holds.
+// value writes v and checks the size limit as it goes, because indentation alone can make a file a thousand times
+// larger than its content.
 func (w *artifactWriter) value(v any, depth int) error {
 	if depth > maxArtifactDepth {
 		return malformed("the artifact cannot be written: a value is nested deeper than %d levels; flatten it", maxArtifactDepth)

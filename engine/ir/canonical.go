@@ -29,9 +29,8 @@ func CanonicalJSON(v any) ([]byte, error) {
 	return e.out, nil
 }
 
-// Equal compares two values by their canonical bytes, as hashes do: 1 and 1.0 are one
-// value (DF-5). A value without a canonical form, as a provider may record one, equals
-// only what is stored the same.
+// Equal compares two values by their canonical bytes, as hashes do, so 1 equals 1.0 (DF-5). Values without a canonical
+// form, which a provider may record, are compared by their stored encoding.
 func Equal(a, b any) bool {
 	if x, ok := a.(string); ok {
 		y, ok := b.(string)
@@ -46,7 +45,7 @@ func Equal(a, b any) bool {
 	return errX == nil && errY == nil && bytes.Equal(x, y)
 }
 
-// Digest is the hex SHA-256 of v's canonical form.
+// Digest returns the hex SHA-256 of v's canonical form.
 func Digest(v any) (string, error) {
 	data, err := CanonicalJSON(v)
 	if err != nil {
@@ -55,10 +54,10 @@ func Digest(v any) (string, error) {
 	return hexSHA256(data), nil
 }
 
-// DigestPrefix begins a digest as it is shown, approved and recorded outside of the IR.
+// DigestPrefix is the prefix of digests that are displayed, approved or recorded outside the IR.
 const DigestPrefix = "sha256:"
 
-// PrefixedDigest is DigestPrefix and the Digest of v.
+// PrefixedDigest returns DigestPrefix and the Digest of v.
 func PrefixedDigest(v any) (string, error) {
 	digest, err := Digest(v)
 	if err != nil {
@@ -67,7 +66,7 @@ func PrefixedDigest(v any) (string, error) {
 	return DigestPrefix + digest, nil
 }
 
-// SHA256 is DigestPrefix and the hex SHA-256 of data.
+// SHA256 returns DigestPrefix and the hex SHA-256 of data.
 func SHA256(data []byte) string { return DigestPrefix + hexSHA256(data) }
 
 func hexSHA256(data []byte) string {
@@ -78,7 +77,7 @@ func hexSHA256(data []byte) string {
 }
 
 const (
-	// maxSafeInteger is the largest integer that every reader of doubles keeps.
+	// maxSafeInteger is the largest integer that survives a JSON parser that uses doubles.
 	maxSafeInteger = model.MaxSafeInteger
 	// maxDepth bounds recursion over values; evaluation refuses deeper ones before.
 	maxDepth = 10_000

@@ -12,8 +12,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Canonical is the hashed form of the document: every node without aliases and
-// depends_on, which move no hash (GR-3).
+// Canonical returns the hashed form of the document. It omits aliases and depends_on, so that they affect no hash
+// (GR-3).
 func (d *Document) Canonical() ([]byte, error) {
 	var b bytes.Buffer
 	if err := d.write(&b); err != nil {
@@ -22,7 +22,7 @@ func (d *Document) Canonical() ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// Hash is the hex SHA-256 of the canonical form, which it never holds as a whole.
+// Hash returns the hex SHA-256 of the canonical form, which it streams instead of buffering.
 func (d *Document) Hash() (string, error) {
 	sum := sha256.New()
 	if err := d.write(sum); err != nil {
@@ -31,7 +31,7 @@ func (d *Document) Hash() (string, error) {
 	return hex.EncodeToString(sum.Sum(nil)), nil
 }
 
-// chunk is how many bytes of the canonical form are written at once, about.
+// chunk is the approximate size in bytes of each write of the canonical form.
 const chunk = 4 << 10
 
 // write writes the canonical form.
@@ -58,9 +58,8 @@ func (d *Document) write(w io.Writer) error {
 	return err
 }
 
-// node writes a node of the canonical form, keys in canonical order. A key for a flag
-// is there only where it is set, so that a flag that comes with a later version leaves
-// the hashes of older configs alone.
+// node writes a node in canonical form. Unset flags are omitted, so that adding a flag in a later version does not
+// change existing hashes.
 func (e *encoder) node(n *Node) error {
 	e.raw("{")
 	if n.CreateBeforeDestroy {
@@ -107,7 +106,7 @@ func (e *encoder) member(key, text string) error {
 	return e.text(text)
 }
 
-// Stored is the document as artifacts carry it.
+// Stored returns the document as artifacts carry it.
 func (d *Document) Stored() map[string]any {
 	nodes := make([]any, len(d.Nodes))
 	for i := range d.Nodes {
@@ -124,7 +123,7 @@ func (d *Document) Node(id string) *Node {
 	return nil
 }
 
-// index is the place of a node in the list, -1 if there is none.
+// index returns the index of a node in Nodes, or -1.
 func (d *Document) index(id string) int {
 	i := sort.Search(len(d.Nodes), func(i int) bool { return d.Nodes[i].ID >= id })
 	if i == len(d.Nodes) || d.Nodes[i].ID != id {
@@ -133,7 +132,7 @@ func (d *Document) index(id string) int {
 	return i
 }
 
-// Adjacency is the ids of the nodes, sorted, and beside each what Edges says of it.
+// Adjacency returns the result of Edges as parallel slices, sorted by id.
 func (d *Document) Adjacency() (ids []string, edges [][]string) {
 	ids, edges = make([]string, len(d.Nodes)), make([][]string, len(d.Nodes))
 	for i := range d.Nodes {
@@ -142,8 +141,7 @@ func (d *Document) Adjacency() (ids []string, edges [][]string) {
 	return ids, edges
 }
 
-// Edges are the edges of the graph: what each node waits for, for its references or
-// by explicit order (GR-3).
+// Edges maps each node to the nodes that it depends on, by reference or by depends_on (GR-3).
 func (d *Document) Edges() map[string][]string {
 	edges := make(map[string][]string, len(d.Nodes))
 	for i := range d.Nodes {
@@ -159,7 +157,7 @@ func (n *Node) edges() []string {
 	return slices.Concat(n.Dependencies, n.DependsOn)
 }
 
-// stored has a key for a flag only where it is set, as the canonical form.
+// stored returns the node as artifacts store it. As in the canonical form, unset flags are omitted.
 func (n *Node) stored() map[string]any {
 	m := map[string]any{
 		"id":               n.ID,

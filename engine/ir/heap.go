@@ -6,7 +6,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// HeapSize is about how many bytes of memory the compilation takes, at most.
+// HeapSize estimates an upper bound of the compilation's memory use, in bytes.
 func (c *Compilation) HeapSize() int64 {
 	if c == nil {
 		return 0

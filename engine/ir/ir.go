@@ -14,8 +14,7 @@ import (
 // Version of the IR document.
 const Version = 1
 
-// Node is one resource or data source of the IR (GR-2). Slices are never nil-sensitive:
-// empty and nil mean the same.
+// Node is one resource or data source of the IR (GR-2). Nil and empty slices are equivalent.
 type Node struct {
 	ID                  string
 	Type                string
@@ -29,8 +28,7 @@ type Node struct {
 	CreateBeforeDestroy bool
 	IgnoreChanges       []string
 	Aliases             []string
-	// Environment is the one whose object opened the node's stack, "" for a stack that was
-	// opened without one (GR-25). No hash depends on it.
+	// Environment names the environment that the node's stack was opened with, or is "" (GR-25). No hash depends on it.
 	Environment string
 }
 
@@ -43,7 +41,7 @@ type Document struct {
 type Output struct {
 	Key         string // "{stack}:{name}"
 	Value       any    // symbolic
-	Environment string // as of a Node
+	Environment string // see Node.Environment
 }
 
 // PolicyBinding is one enforce() of the config.
@@ -57,7 +55,7 @@ type PolicyBinding struct {
 	At model.Place
 }
 
-// Compilation is a config evaluated: everything that planning needs of it.
+// Compilation is an evaluated config, with everything that planning needs.
 type Compilation struct {
 	Document     *Document
 	Hash         string            // hex SHA-256 of Document.Canonical
@@ -65,7 +63,7 @@ type Compilation struct {
 	Outputs      []Output          // in declaration order, keys distinct
 	Policies     []PolicyBinding   // in declaration order
 	Inputs       map[string]any    // exactly the inputs that were read, defaults included
-	InputTypes   map[string]string // input → Python's name of its default's type, of those with a default
+	InputTypes   map[string]string // input → Python type name of its default, if it has one
 	EnvsDeclared []string          // sorted
 	EnvsSelected []string          // sorted
 	Pins         map[string]string // provider → version
@@ -77,12 +75,12 @@ type Compilation struct {
 	// Source is the tree that the config was compiled with; nil = none. Its providers
 	// read the same one when the compilation is applied.
 	Source fs.FS
-	// LeftOut evaluates the config for the environments that are not selected and tells what
-	// they declare; nil = there are none, or there is no config, as of an artifact.
+	// LeftOut evaluates the config for the unselected environments and returns what they declare. It is nil if all are
+	// selected or there is no config, as with an artifact.
 	LeftOut func(ctx context.Context) (*Declared, error)
 }
 
-// Declared is what several evaluations declare, by name.
+// Declared is the set of names declared by one or more evaluations.
 type Declared struct {
 	Stacks map[string]bool
 	Keys   map[string]bool // ids of nodes and keys of outputs

@@ -56,7 +56,7 @@ func (e *encoder) merkle(n *Node, hashes map[string]string) error {
 	return nil
 }
 
-// observed are the properties whose change means something.
+// observed returns the properties that are not in IgnoreChanges.
 func (n *Node) observed() map[string]any {
 	if len(n.IgnoreChanges) == 0 {
 		return n.Properties

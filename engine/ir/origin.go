@@ -7,8 +7,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Declared is where the config declares a node; the zero Place when that is not known,
-// as of a node that came with an artifact.
+// Declared returns the position of a node's declaration. It returns the zero Place if that is unknown, as for a node
+// from an artifact.
 func (c *Compilation) Declared(id string) model.Place {
 	if c == nil || c.Document == nil {
 		return model.Place{}
@@ -20,8 +20,7 @@ func (c *Compilation) Declared(id string) model.Place {
 	return c.Origins[i]
 }
 
-// Warn adds a warning, once. The text of one in the config itself leaves the file's name
-// out.
+// Warn adds a warning unless it is a duplicate. Its text names the file only if that is not config, the main file.
 func (c *Compilation) Warn(config string, d model.Diagnostic) {
 	text := d.Message
 	if d.Line > 0 {
@@ -39,8 +38,8 @@ func (c *Compilation) Warn(config string, d model.Diagnostic) {
 	}
 }
 
-// Located is err, when it concerns nodes and has no position yet, at the declaration of
-// the first of them; the declarations of the others are its related places.
+// Located adds positions to an error that concerns nodes and has none yet. The first node's declaration becomes its
+// position and the others become related locations. Other errors are returned unchanged.
 func (c *Compilation) Located(err error) error {
 	e, ok := err.(*model.Error) //nolint:errorlint // what is wrapped has its place in the text of its wrapper
 	if !ok || e.Line > 0 {

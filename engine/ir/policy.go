@@ -2,7 +2,7 @@ package ir
 
 import "slices"
 
-// Digest is the digest of what the binding demands, its name aside. Types are a set.
+// Digest returns the digest of the binding's level, parameters and types, in any order of types. It excludes the name.
 func (b PolicyBinding) Digest() (string, error) {
 	var types any
 	if b.Types != nil {

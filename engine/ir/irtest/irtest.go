@@ -11,7 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Root is where the conformance data lies, seen from a package directly below engine.
+// Root is the path of the conformance data, relative to a package directly below engine.
 const Root = "../testdata/conformance"
 
 // Vector is a config that compiles, with what it compiles to.
