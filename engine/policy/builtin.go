@@ -27,14 +27,14 @@ func builtins() map[string]Policy {
 	}
 }
 
-// Names are the built-in policies, sorted.
+// Names returns the built-in policies, sorted.
 func Names() []string { return slices.Sorted(maps.Keys(builtins())) }
 
 // fieldTags is the field that makes a type one with tags.
 const fieldTags = "tags"
 
-// requireTags wants each of the keys with a value that is not blank or, without keys, at
-// least one tag. Tags that only an apply knows may lack anything, and fail.
+// requireTags requires a non-blank tag for each of the keys or, without keys, at least one tag. A tag map that is
+// unknown until apply is a violation.
 func requireTags(policy string, params map[string]any) (Check, error) {
 	keys, err := names(policy, params, "keys")
 	if err != nil {
@@ -67,15 +67,13 @@ func requireTags(policy string, params map[string]any) (Check, error) {
 	}, nil
 }
 
-// blank reports whether nothing can be read: no value, or a text of white space. A handle
-// is a value.
+// blank reports whether v is null or only white space. A handle is not blank.
 func blank(v any) bool {
 	text, isText := v.(string)
 	return v == nil || isText && strings.TrimSpace(text) == ""
 }
 
-// requireSecretRefs refuses a text that is written out where the type declares a
-// sensitive input.
+// requireSecretRefs rejects literal strings in inputs that the type declares sensitive.
 func requireSecretRefs(string, map[string]any) (Check, error) {
 	return func(_ context.Context, c *Change) (string, error) {
 		if c.Schema == nil {
@@ -96,7 +94,7 @@ func requireSecretRefs(string, map[string]any) (Check, error) {
 	}, nil
 }
 
-// writtenOut reports whether v holds a text that is no part of a handle, at any depth.
+// writtenOut reports whether v contains a non-empty string outside any handle.
 func writtenOut(v any) bool {
 	found := false
 	model.Walk(v, func(v model.Value) bool {
@@ -107,7 +105,7 @@ func writtenOut(v any) bool {
 	return found
 }
 
-// denyDestroy refuses what takes a node of the stacks away, if only to make it anew.
+// denyDestroy rejects deleting or replacing a node of the listed stacks.
 func denyDestroy(policy string, params map[string]any) (Check, error) {
 	stacks, err := names(policy, params, "stacks")
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// demand is a binding or a rule at work on one plan.
+// demand is the state of one binding or rule while a plan is evaluated.
 type demand struct {
 	name, level, digest string
 	at                  model.Place // of the enforce(); zero when unknown
@@ -32,7 +32,7 @@ func ofBinding(b ir.PolicyBinding) (*demand, error) {
 	}, nil
 }
 
-// ofType are the demands that the type of a change itself binds.
+// ofType returns the policies that the change's resource type binds, cached in types.
 func ofType(types map[string][]*demand, c *Change) ([]*demand, error) {
 	if c.Schema == nil || len(c.Schema.Policies) == 0 {
 		return nil, nil
@@ -81,7 +81,7 @@ func (d *demand) judge(ctx context.Context, c *Change, found *violations) error 
 	return nil
 }
 
-// located is the error of a binding, at its place.
+// located gives err the position of the binding, unless it has one.
 func (d *demand) located(err error) error {
 	e, ok := errors.AsType[*model.Error](err)
 	if !ok || e.Line > 0 {
@@ -92,8 +92,8 @@ func (d *demand) located(err error) error {
 	return &at
 }
 
-// bind finds a policy by its name. A level that is neither is refused, since it would
-// not block.
+// bind looks up a built-in policy and binds its parameters. An unknown level is an error, because it would silently not
+// block.
 func bind(name, level string, params map[string]any) (Check, error) {
 	if err := validLevel(name, level); err != nil {
 		return nil, err

@@ -10,7 +10,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// parameters are what a built-in policy reads; whatever else a binding gives is ignored.
+// parameters returns the parameter names that a built-in policy reads. It ignores all others.
 func parameters(policy string) []string {
 	switch policy {
 	case RequireTags:
@@ -22,20 +22,19 @@ func parameters(policy string) []string {
 	}
 }
 
-// maxLints bounds what one config is warned of.
+// maxLints is the maximum number of warnings per config.
 const maxLints = 100
 
-// linter collects what is odd about bindings.
+// linter collects warnings about bindings.
 type linter struct {
-	types []string // all that providers have
+	types []string // all registered resource types
 	known map[string]bool
 	found []model.Diagnostic
 }
 
-// Lint warns of bindings that judge nothing, or not what their author meant: of a policy
-// that nobody defines, of a parameter that the policy ignores, of a type that no provider
-// has. They are errors only once a change comes up that they apply to, or never (PL-12),
-// so that a misspelt binding would let everything pass unseen.
+// Lint warns about bindings that name an undefined policy, an ignored parameter or an unknown type. Such mistakes
+// become errors only when a matching change occurs, if ever (PL-12), so a misspelt binding would otherwise pass
+// everything silently.
 func Lint(bindings []ir.PolicyBinding, schemas *model.Schemas) []model.Diagnostic {
 	if len(bindings) == 0 {
 		return nil
@@ -106,7 +105,7 @@ func (l *linter) lintTypes(b *ir.PolicyBinding) {
 	}
 }
 
-// typeMeant is the type that a name is near, or whose class it is, or is near, without the
+// typeMeant returns a hint for an unknown type name. It tries full type names first, then class names without the
 // provider.
 func (l *linter) typeMeant(name string) string {
 	if hint := model.DidYouMean(name, l.types); hint != "" {

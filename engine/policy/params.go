@@ -11,8 +11,8 @@ import (
 // maxNames bounds the names in one parameter: each is looked for in every change.
 const maxNames = 1000
 
-// names reads a parameter that is one name or several; sorted, distinct, none when it is
-// left out. A set of the config arrives as a list.
+// names reads a parameter that is a string or a list of strings, and returns them sorted and distinct, or nil if it is
+// absent. A set in the config arrives as a list.
 func names(policy string, params map[string]any, param string) ([]string, error) {
 	value, given := params[param]
 	if !given {
@@ -38,7 +38,7 @@ func names(policy string, params map[string]any, param string) ([]string, error)
 	return slices.Compact(out), nil
 }
 
-// typeName is the type of a parameter as the author of a config knows it.
+// typeName returns the type of a parameter as the author of a config knows it.
 func typeName(v any) string {
 	switch v.(type) {
 	case nil:
@@ -73,5 +73,5 @@ const (
 	maxShown   = 200
 )
 
-// shown is a name of others, fit to be shown.
+// shown escapes and truncates an untrusted name for display.
 func shown(name string) string { return safetext.Short(name, maxShown) }

@@ -1,8 +1,7 @@
-// Package policy owns what a plan is judged by: the built-in policies, how a config and a
-// resource type bind them, the rules that come from outside a config, and the verdict on
-// the pending changes.
+// Package policy evaluates a plan's pending changes against policies. It owns the built-in policies, their binding by
+// configs and resource types, rules supplied from outside a config, and the verdict.
 //
-// It must never know how a plan is made or shown, nor in which language a rule is written.
+// It must never know how a plan is made or displayed, or which language a rule is written in.
 package policy
 
 import (
@@ -20,20 +19,19 @@ const (
 	Advisory  = "advisory"
 )
 
-// maxBindings bounds what one config enforces: each is asked about every change.
+// maxBindings limits the bindings of one config, because each is evaluated for every change.
 const maxBindings = 1000
 
 // Set judges plans. The zero value knows the built-in policies and has no rules of its own.
 // It is immutable and safe for concurrent use.
 type Set struct{ rules []Rule }
 
-// Policy makes the check of one binding. It is asked once a plan, when the first change
-// that the binding applies to comes up; name is what the binding calls the policy. A
-// parameter that it cannot take is a PolicyConfigError.
+// Policy builds the Check for one binding. It is called once per plan, at the first change that the binding applies to.
+// name is the policy's name in the binding. An invalid parameter is a PolicyConfigError.
 type Policy func(name string, params map[string]any) (Check, error)
 
-// Check says what is wrong with a change: a message that starts with the node id, or
-// nothing. Its error ends the plan. A check serves one plan, and one change at a time.
+// Check evaluates one change. It returns a violation message that starts with the node id, or "". An error aborts the
+// plan. A Check is used for one plan and is never called concurrently.
 type Check func(ctx context.Context, c *Change) (message string, err error)
 
 // Change is a pending change as policies see it (PL-12).
@@ -41,34 +39,33 @@ type Change struct {
 	NodeID string
 	Type   string
 	Action string // create, update, replace or delete
-	// Conditional: the replace may turn out unnecessary; policies take it for a replace
-	// (DF-20).
+	// Conditional marks a replace that may turn out to be unnecessary. Policies treat it as a replace (DF-20).
 	Conditional   bool
 	ChangedFields []string
-	Desired       map[string]any      // symbolic properties; nil when the node goes
+	Desired       map[string]any      // symbolic properties; nil for a delete
 	Prior         map[string]any      // recorded properties; nil when the node is new
 	Schema        *model.ResourceType // nil where no provider declares the type any more
 }
 
-// Verdict is how a plan was judged.
+// Verdict is the result of evaluating a plan's policies.
 type Verdict struct {
-	Violations []Violation // by change, then by binding; at most MaxViolations and one a level
+	Violations []Violation // by change, then by binding; at most MaxViolations plus one per level
 	Results    []Result    // of every binding in force, in order
 }
 
-// Violation is a binding's objection to a change.
+// Violation records that a change violates a binding.
 type Violation struct {
 	Policy, Level, NodeID, Message string
 }
 
-// Result is what one binding demands and whether all changes met it.
+// Result identifies a binding and records whether any change violated it.
 type Result struct {
 	Name     string
 	Digest   string
 	Violated bool
 }
 
-// NewSet makes a set that judges by rules beside what configs and types bind.
+// NewSet returns a set that evaluates rules in addition to the bindings of configs and types.
 func NewSet(rules ...Rule) (*Set, error) {
 	s := &Set{rules: slices.Clone(rules)}
 	for i := range s.rules {
@@ -79,10 +76,9 @@ func NewSet(rules ...Rule) (*Set, error) {
 	return s, nil
 }
 
-// Judge evaluates the changes, which must be actionable and sorted by node id: each by
-// the config's bindings in declaration order, then by those of its type, then by the
-// set's rules (PL-12). A policy that nobody defines and a parameter that a policy does
-// not take are errors once a change comes up that they would apply to.
+// Judge evaluates changes, which must be actionable and sorted by node id. Each is checked against the config's
+// bindings in declaration order, then its type's bindings, then the set's rules (PL-12). An undefined policy or an
+// invalid parameter is an error only if its binding applies to some change.
 func (s *Set) Judge(ctx context.Context, changes []Change, bindings []ir.PolicyBinding) (Verdict, error) {
 	if len(bindings) > maxBindings {
 		return Verdict{}, model.Errorf(model.PolicyConfigError, model.ClassUser, "the config enforces %d policies, and at most %d are taken; bind one to several types", len(bindings), maxBindings)

@@ -8,7 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Rule is a demand from outside a config, as a platform team makes it.
+// Rule is a policy binding imposed from outside a config, typically by a platform team.
 type Rule struct {
 	Name  string
 	Level string
@@ -18,8 +18,7 @@ type Rule struct {
 	Actions []string
 	Params  map[string]any
 	Policy  Policy
-	// PolicyDigest says which policy it is, so that another one gives the rule another
-	// digest.
+	// PolicyDigest identifies Policy, so that changing the policy changes the rule's digest.
 	PolicyDigest string
 
 	digest string
@@ -34,7 +33,7 @@ const (
 
 var actions = []string{"create", "update", "replace", "delete"}
 
-// Builtin is a rule's part for a built-in policy.
+// Builtin returns the Policy and PolicyDigest of a Rule that uses a built-in policy.
 func Builtin(name string) (policy Policy, digest string, err error) {
 	if policy = builtins()[name]; policy == nil {
 		return nil, "", model.Errorf(model.RegistryError, model.ClassUser, "no built-in policy is called '%s'; there are %s", name, joined(Names()))
@@ -42,7 +41,7 @@ func Builtin(name string) (policy Policy, digest string, err error) {
 	return policy, "builtin:" + name, nil
 }
 
-// validate checks the rule whole, parameters included, and digests what it demands.
+// validate checks the rule, including its parameters, and computes its digest.
 func (r *Rule) validate() error {
 	if r.Name == "" || len(r.Name) > maxRuleName || r.Policy == nil || r.PolicyDigest == "" {
 		return configError(r.Name, "a rule needs a name of at most %d bytes, a policy and the policy's digest", maxRuleName)
@@ -73,7 +72,7 @@ func (r *Rule) validate() error {
 	return err
 }
 
-// applies asks for the type and the action. A glob was checked when the set was made.
+// applies reports whether the rule's filters match the change. NewSet has validated the globs.
 func (r *Rule) applies(c *Change) bool {
 	if len(r.Actions) > 0 && !slices.Contains(r.Actions, c.Action) {
 		return false
@@ -84,7 +83,7 @@ func (r *Rule) applies(c *Change) bool {
 	})
 }
 
-// list is sorted and without repetitions: the order of filters says nothing.
+// list returns texts sorted and distinct, so that the order of filters does not affect the digest.
 func list(texts []string) []any {
 	out := []any{}
 	for _, text := range slices.Compact(slices.Sorted(slices.Values(texts))) {

@@ -2,8 +2,8 @@ package policy
 
 import "fmt"
 
-// MaxViolations bounds how many violations of a plan are listed one by one; how many more
-// there are is said once a level, so that no level is lost.
+// MaxViolations limits the violations listed individually. The rest are summarized in one entry per level, so that a
+// mandatory violation is never lost.
 const MaxViolations = 10_000
 
 type violations struct {

@@ -45,7 +45,7 @@ func fields() []field {
 	}
 }
 
-// side is the properties of one side, those that nobody may read hidden.
+// side returns the desired or prior properties with sensitive values hidden, cached in made.
 func (c *changeValue) side(made *ref.Val, properties map[string]any) ref.Val {
 	if *made == nil {
 		*made = valueOf(c.visible(properties))
@@ -53,8 +53,8 @@ func (c *changeValue) side(made *ref.Val, properties map[string]any) ref.Val {
 	return *made
 }
 
-// visible are the properties with what the type declares sensitive hidden, whatever the
-// value is; and everything of a type, and every field, that no provider declares any more.
+// visible returns properties with the non-null values of sensitive fields hidden. A field or type that no provider
+// declares any more counts as sensitive.
 func (c *changeValue) visible(properties map[string]any) map[string]any {
 	sensitive := func(name string) bool { return true }
 	if c.Schema != nil {
@@ -79,7 +79,7 @@ func (c *changeValue) visible(properties map[string]any) map[string]any {
 	return out
 }
 
-// provider declares the change beside the types of the language.
+// provider adds the change type to CEL's type provider.
 type provider struct{ types.Provider }
 
 func (p provider) FindStructType(name string) (*types.Type, bool) {
@@ -127,7 +127,7 @@ func (p provider) NewValue(name string, _ map[string]ref.Val) ref.Val {
 	return types.NewErr("%s cannot be made", name)
 }
 
-// A change is a value that nothing but its fields can be asked of.
+// A change supports field access but no conversions.
 
 func (c *changeValue) ConvertToNative(reflect.Type) (any, error) {
 	return nil, errors.New("a change has no other form")

@@ -1,21 +1,18 @@
-// Package cel owns the rules that are written in CEL: what an expression may read of a
-// pending change, what it may cost, and how its result becomes a verdict.
+// Package cel implements policy rules written in CEL. It owns what an expression may read of a pending change, its cost
+// limits, and how its result becomes a verdict.
 //
-// It must never know who wrote a rule nor what it is bound to; nothing but this package
-// imports the CEL library.
+// It must never know who wrote a rule or what the rule is bound to. No other package imports the CEL library.
 //
-// An expression reads two variables. change has the fields nodeId, action, stack, type,
-// changedFields, conditional, and desired and prior, the symbolic properties of either
-// side; desired is not set for a delete, prior not for a create. params are those of the
-// binding. The change is allowed when the expression is true. Whatever else comes of it
-// — false, an error, a field that is missing, a limit — is a violation and never a pass.
+// An expression has two variables. params holds the binding's parameters. change has the fields nodeId, action, stack,
+// type, changedFields, conditional, desired and prior. The last two hold symbolic properties; desired is unset for a
+// delete and prior for a create. A change is allowed only if the expression is true. False, an error, a missing field
+// and an exceeded limit are all violations.
 //
-// A property that is known only after the apply (a reference, a combinator, another
-// stack's output), and one that is sensitive (a secret handle, a sealed value, any value
-// of a field that its type declares sensitive), has no value in an expression: what is
-// computed from it is not known either, unless the rest decides alone, as in
-// `false && x` or `true || x`. known(x) and sensitive(x) ask which it is, at any depth.
-// A key whose value is not known is present to `"key" in map`; has() on it is not known.
+// A property is unknown in an expression if it is resolved only at apply (a reference, a combinator, another stack's
+// output) or is sensitive (a secret handle, a sealed value, any value of a sensitive field). Anything computed from it
+// is unknown too, unless the other operand decides the result, as in `false && x` or `true || x`. known(x) and
+// sensitive(x) test for these cases at any depth. For a key with an unknown value, `"key" in map` is true and has() is
+// unknown.
 package cel
 
 import (
@@ -30,10 +27,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/policy"
 )
 
-// Compiler compiles rules, each text once. It is safe for concurrent use.
+// Compiler compiles rules and caches the programs. It is safe for concurrent use.
 type Compiler struct {
 	env      *celgo.Env
-	planWork uint64 // of the programs that are made
+	planWork uint64 // per-plan budget of each program
 
 	mu    sync.Mutex
 	known map[string]*program // by digest
@@ -42,16 +39,15 @@ type Compiler struct {
 // Source is a rule as it is written.
 type Source struct {
 	Expression string // a bool: whether the change is allowed
-	Message    string // a text, evaluated for a change that is not; "" = a standard one
+	Message    string // a string, evaluated for a violation; "" = the default message
 }
 
 const (
-	// maxSource bounds an expression, in bytes; maxKnown the programs that are kept.
+	// maxSource limits an expression, in bytes. maxKnown limits the number of cached programs.
 	maxSource = 8 << 10
 	maxKnown  = 1024
-	// maxWork bounds one evaluation, in steps and values looked at, and planWork all
-	// evaluations of one rule in one plan; lookEvery is the work between two looks at the
-	// context.
+	// maxWork limits one evaluation, in steps and values visited. planWork limits all evaluations of one rule in one
+	// plan. lookEvery is the work between checks for cancellation.
 	maxWork   = 100_000
 	planWork  = 20_000_000
 	lookEvery = 1000
@@ -76,8 +72,8 @@ func NewCompiler() (*Compiler, error) {
 	return &Compiler{env: env, planWork: planWork, known: map[string]*program{}}, nil
 }
 
-// Compile makes a policy of a source, and the digest of what it demands. What does not
-// compile, has another type or costs too much is a PolicyConfigError.
+// Compile returns the policy for a source, and its digest. An expression that does not compile, has the wrong type or
+// costs too much is a PolicyConfigError.
 func (c *Compiler) Compile(s Source) (demanded policy.Policy, digest string, err error) {
 	if err := s.validate(); err != nil {
 		return nil, "", err
@@ -118,7 +114,7 @@ func (c *Compiler) lookUp(digest string) *program {
 	return c.known[digest]
 }
 
-// keep remembers a program. A full cache is emptied: whoever holds a program keeps it.
+// keep caches a program. A full cache is cleared, which does not affect programs in use.
 func (c *Compiler) keep(digest string, p *program) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -170,7 +166,7 @@ func (c *Compiler) program(text string, wants *celgo.Type, what string) (made ce
 	return made, nil
 }
 
-// firstIssue is where and what the first mistake is, on one line.
+// firstIssue returns the message and position of the first error, on one line.
 func firstIssue(issues *celgo.Issues) string {
 	all := issues.Errors()
 	if len(all) == 0 {

@@ -24,8 +24,8 @@ const (
 	stringsLevel = 5 // the version of the strings library: the set of its functions
 )
 
-// newEnvironment is all that an expression can see: the pure part of the standard library
-// without any notion of time, functions on texts, and the change.
+// newEnvironment returns the CEL environment: the standard library without its time functions, the string extensions,
+// and the variables change and params.
 func newEnvironment() (*celgo.Env, error) {
 	registry, err := types.NewRegistry()
 	if err != nil {
@@ -34,7 +34,7 @@ func newEnvironment() (*celgo.Env, error) {
 	ask := func(name string) celgo.EnvOption {
 		return celgo.Function(name, celgo.Overload(name+"_dyn", []*celgo.Type{celgo.DynType}, celgo.BoolType,
 			celgo.OverloadIsNonStrict(), celgo.UnaryBinding(func(ref.Val) ref.Val {
-				return types.NewErr("%s() was called past the meter", name) // metered.Exec answers
+				return types.NewErr("%s() was called past the meter", name) // metered.Exec handles the call instead
 			})))
 	}
 	return celgo.NewCustomEnv(
@@ -56,7 +56,7 @@ func newEnvironment() (*celgo.Env, error) {
 	)
 }
 
-// standard names the functions of the standard library that have no time in them.
+// standard returns the subset of the standard library that does not involve time.
 func standard() *env.LibrarySubset {
 	subset := &env.LibrarySubset{IncludeMacros: []string{
 		operators.Has, operators.All, operators.Exists, operators.ExistsOne, operators.Map, operators.Filter,
@@ -73,8 +73,8 @@ func standard() *env.LibrarySubset {
 	return subset
 }
 
-// literals refuses patterns that come from a change, since compiling one is costly, those
-// that are too big to run, and the construction of objects.
+// literals is an AST validator. It rejects non-literal regular expressions, which are costly to compile at run time,
+// oversized ones, and object construction.
 type literals struct{}
 
 func (literals) Name() string { return "atlantide.literals" }
@@ -105,7 +105,7 @@ func (literals) Validate(_ *celgo.Env, _ celgo.ValidatorConfig, tree *ast.AST, i
 	}
 }
 
-// usualSizes estimate what only a change knows.
+// usualSizes supplies typical sizes of run-time values to the cost estimator.
 type usualSizes struct{}
 
 func (usualSizes) EstimateSize(node checker.AstNode) *checker.SizeEstimate {
@@ -120,7 +120,7 @@ func (usualSizes) EstimateCallCost(string, string, *checker.AstNode, []checker.A
 	return nil
 }
 
-// position is where a mistake is; columns of CEL count from 0, ours from 1.
+// position formats a position suffix. CEL counts columns from 0 and messages from 1.
 func position(line, column int) string {
 	if line <= 0 || column < 0 || column == math.MaxInt {
 		return ""

@@ -12,24 +12,19 @@ import (
 	"cel.dev/cel-go/interpreter"
 )
 
-// metered is a call that is charged before it runs, by all that it is about to look at or
-// make.
+// metered is a call that is charged in advance for all the data that it will read or allocate.
 //
-// CEL has a cost limit of its own, which is not used: its tracker takes time in the square
-// of the iterations, it charges a call after it returned, and it counts an aggregate by its
-// own length alone, so that one comparison of lists that hold each other many times over
-// could take any time before the limit is seen. Here every step of an evaluation is
-// charged before it is taken. The walk that measures a value also finds what in it is not
-// known, which the library's own equality would take for unequal.
+// CEL's own cost limit is not used. Its tracker is quadratic in the number of iterations, charges a call only after it
+// returns, and counts only the top level of a container, so one comparison of deeply shared lists could run unbounded.
+// The walk that measures a value here also finds nested unknowns, which CEL's equality would treat as unequal.
 type metered struct {
 	interpreter.InterpretableCall
 	args      []interpreter.InterpretableV2
-	nonStrict bool // takes what is not known
+	nonStrict bool // accepts unknown arguments
 	call      operation
 }
 
-// operation does a call whose arguments are neither errors nor, unless it is not strict,
-// unknown.
+// operation performs a call. No argument is an error, and none is unknown unless the call is non-strict.
 type operation func(a *activation, args []ref.Val) ref.Val
 
 // Exec evaluates the arguments and does the call.
@@ -57,7 +52,7 @@ func (m *metered) Exec(frame *interpreter.ExecutionFrame) ref.Val {
 // Eval is Exec for callers of the older interface.
 func (m *metered) Eval(vars interpreter.Activation) ref.Val { return m.Exec(interpreter.AsFrame(vars)) }
 
-// step is any other part of an expression; its own work is bounded by its units.
+// step wraps any other node of an expression and charges it a fixed number of units.
 type step struct {
 	interpreter.InterpretableV2
 	units uint64
@@ -70,7 +65,7 @@ func (s *step) Exec(frame *interpreter.ExecutionFrame) ref.Val {
 
 func (s *step) Eval(vars interpreter.Activation) ref.Val { return s.Exec(interpreter.AsFrame(vars)) }
 
-// attribute is a step that the library goes on to qualify.
+// attribute is like step for attributes, to which the library later adds qualifiers.
 type attribute struct {
 	interpreter.InterpretableAttribute
 }
@@ -86,10 +81,10 @@ func (s *attribute) Eval(vars interpreter.Activation) ref.Val {
 
 func meterOf(frame *interpreter.ExecutionFrame) *activation {
 	found, _ := frame.ResolveName(nameMeter)
-	return found.(*activation) // session.run evaluates nothing else
+	return found.(*activation) // session.run always passes an *activation
 }
 
-// meter charges every part of an expression, and makes constants of lists of constants.
+// meter returns a decorator that charges every node of an expression and folds constant lists.
 func meter(env *celgo.Env) interpreter.InterpretableDecoratorV2 {
 	return func(i interpreter.InterpretableV2) (interpreter.InterpretableV2, error) {
 		switch i := i.(type) {
@@ -115,7 +110,7 @@ func meter(env *celgo.Env) interpreter.InterpretableDecoratorV2 {
 	}
 }
 
-// constant is a list of constants made once; nil for what is none.
+// constant folds a list of constants. It returns nil for any other constructor.
 func constant(env *celgo.Env, made interpreter.InterpretableConstructor) interpreter.InterpretableV2 {
 	if made.Type() != types.ListType {
 		return nil
@@ -131,8 +126,7 @@ func constant(env *celgo.Env, made interpreter.InterpretableConstructor) interpr
 	return interpreter.NewConstValue(made.ID(), types.NewRefValList(env.CELTypeAdapter(), items))
 }
 
-// meteredOperation is what a call does; nil for one whose work does not grow with its
-// arguments.
+// meteredOperation returns the metered implementation of a call, or nil if its cost does not depend on its arguments.
 func meteredOperation(env *celgo.Env, call interpreter.InterpretableCall) (operation, error) {
 	switch call.Function() {
 	case operators.Equals:
@@ -175,8 +169,8 @@ func (a *activation) equal(l, r ref.Val) ref.Val {
 	return types.Equal(l, r)
 }
 
-// contains looks among the keys of a map and the elements of a list. What is found is
-// found, whatever else the list may hold.
+// contains implements the in operator for map keys and list elements. A match is true even if other elements are
+// unknown.
 func (a *activation) contains(container, wanted ref.Val) ref.Val {
 	if m, ok := container.(traits.Mapper); ok {
 		return m.Contains(wanted)
@@ -192,7 +186,7 @@ func (a *activation) contains(container, wanted ref.Val) ref.Val {
 	return u
 }
 
-// size counts the characters of a text, and knows the length of anything else.
+// size implements size(). Only strings are charged, because their characters must be counted.
 func (a *activation) size(v ref.Val) ref.Val {
 	sizer, ok := v.(traits.Sizer)
 	if !ok {
@@ -213,7 +207,7 @@ func (a *activation) add(l, r ref.Val) ref.Val {
 	return adder.Add(r)
 }
 
-// length is the bytes of a text or the elements of a list.
+// length returns the bytes of a text or the elements of a list.
 func length(v ref.Val) uint64 {
 	switch v := v.(type) {
 	case types.String:
@@ -227,7 +221,7 @@ func length(v ref.Val) uint64 {
 	return 1
 }
 
-// bounded refuses to make a text or a list that is longer than any may be.
+// bounded aborts the evaluation if a string or list of this size would exceed maxText.
 func (a *activation) bounded(size uint64) {
 	if size > maxText {
 		a.charge(maxWork)
@@ -235,14 +229,14 @@ func (a *activation) bounded(size uint64) {
 }
 
 const (
-	// chunk is how many bytes of a text are looked at for one unit of work.
+	// chunk is the number of string bytes per unit of work.
 	chunk = 64
 	// maxWalk bounds how deep values are nested.
 	maxWalk = 200
 )
 
-// charge ends the evaluation when it has done too much or nobody waits for it any more.
-// That is no error that an expression could get past with ||.
+// charge adds work, and aborts the evaluation if it exceeds maxWork or was cancelled. It panics, because an expression
+// could absorb an ordinary error with ||.
 func (a *activation) charge(work uint64) {
 	a.work += work
 	if a.work >= maxWork {
@@ -259,7 +253,7 @@ func (a *activation) charge(work uint64) {
 	}
 }
 
-// walk charges for everything in a value and says what of it is not known.
+// walk charges for all the contents of v and returns the unknowns in it.
 func (a *activation) walk(v ref.Val) *types.Unknown { return a.walkDown(v, 0) }
 
 func (a *activation) walkDown(v ref.Val, depth int) *types.Unknown {

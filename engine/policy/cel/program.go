@@ -22,7 +22,7 @@ type program struct {
 	message celgo.Program // nil = the standard message
 }
 
-// session is a rule at work on one plan.
+// session is the state of one rule while a plan is evaluated.
 type session struct {
 	*program
 	params ref.Val
@@ -44,8 +44,7 @@ func (p *program) bind(_ string, params map[string]any) (policy.Check, error) {
 	return s.check, nil
 }
 
-// check is the verdict on a change. Only the caller's context ends the plan; everything
-// that goes wrong in the rule is a violation.
+// check implements policy.Check. It returns an error only if ctx is done; any failure of the rule is a violation.
 func (s *session) check(ctx context.Context, c *policy.Change) (string, error) {
 	if s.spent > s.budget {
 		return c.NodeID + ": the rule was not evaluated, since it has cost as much as it may in one plan", nil
@@ -72,7 +71,7 @@ func (s *session) check(ctx context.Context, c *policy.Change) (string, error) {
 	return c.NodeID + ": " + message, err
 }
 
-// say is the rule's own message, the standard one where there is none that can be told.
+// say evaluates the rule's message. It returns the default message if there is none or it yields no text.
 func (s *session) say(ctx context.Context, input *activation) (string, error) {
 	standard := "the rule is not met: " + shorten(strings.Join(strings.Fields(s.source.Expression), " "), maxExcerpt)
 	if s.message == nil {
@@ -86,7 +85,7 @@ func (s *session) say(ctx context.Context, input *activation) (string, error) {
 	return standard, ctx.Err()
 }
 
-// errCost is told in place of the library's error, which names no way out.
+// errCost replaces the library's error, which suggests no remedy.
 var errCost = errors.New("it costs more than one evaluation may; compare fewer or smaller values")
 
 func (s *session) run(ctx context.Context, p celgo.Program, input *activation) (ref.Val, error) {
@@ -103,11 +102,11 @@ func (s *session) run(ctx context.Context, p celgo.Program, input *activation) (
 type activation struct {
 	change     *changeValue
 	params     ref.Val
-	work, look uint64 // done, and at which the context is looked at next
+	work, look uint64 // work done so far, and the work at which to check for cancellation next
 	done       <-chan struct{}
 }
 
-// nameMeter is no identifier, so that no expression can read it.
+// nameMeter is not a valid identifier, so no expression can read it.
 const nameMeter = "@meter"
 
 func (a *activation) ResolveName(name string) (any, bool) {
@@ -125,8 +124,7 @@ func (a *activation) ResolveName(name string) (any, bool) {
 
 func (a *activation) Parent() celgo.Activation { return nil }
 
-// shorten makes a text fit to be shown: at most limit code points, none of which a
-// terminal would act on.
+// shorten escapes text for display and truncates it to limit code points.
 func shorten(text string, limit int) string {
 	return safetext.Clip(safetext.Line(text), limit)
 }

@@ -13,8 +13,8 @@ import (
 	"cel.dev/cel-go/interpreter"
 )
 
-// matching is matches() with its pattern compiled. The work is the text's length times
-// the size of the pattern's program.
+// matching returns the operation for matches(), with its pattern precompiled. It costs the length of the string times
+// the size of the compiled pattern.
 func matching(call interpreter.InterpretableCall) (operation, error) {
 	pattern, ok := call.Args()[len(call.Args())-1].(interpreter.InterpretableConst)
 	if !ok {
@@ -51,8 +51,8 @@ func programSize(pattern string) (uint64, error) {
 	return uint64(len(made.Inst)), nil
 }
 
-// onTexts is a function on texts: it looks at all that it is given, and some look at it
-// several times or make more of it.
+// onTexts returns the operation for a string function. It charges for all arguments, and extra for functions that scan
+// repeatedly or produce longer output.
 func onTexts(env *celgo.Env, call interpreter.InterpretableCall) (operation, error) {
 	bound, err := env.Functions()[call.Function()].Bindings()
 	if err != nil {
@@ -95,7 +95,7 @@ func onTexts(env *celgo.Env, call interpreter.InterpretableCall) (operation, err
 // maxPrecision is more than a format clause may ask for.
 const maxPrecision = 128
 
-// replacedSize is the length of a text in which every occurrence is replaced.
+// replacedSize returns the length of a text in which every occurrence is replaced.
 func replacedSize(args []ref.Val) uint64 {
 	text, _ := args[0].(types.String)
 	old, _ := args[1].(types.String)

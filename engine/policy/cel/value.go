@@ -10,7 +10,7 @@ import (
 // hiddenValue stands for a value that no expression may read.
 type hiddenValue struct{}
 
-// Why a value is not known; the names of the variables that CEL's unknowns carry.
+// Reasons why a value is unknown. They are stored as the variable names of CEL's unknowns.
 const (
 	whyLater     = "known only after the apply"
 	whySensitive = "sensitive"
@@ -21,7 +21,7 @@ const (
 // can make, in elements.
 const maxText = 64 << 10
 
-// adapter makes values of an expression out of those of a change, when they are read.
+// adapter lazily converts the values of a change to CEL values.
 type adapter struct{ other types.Adapter }
 
 func (a adapter) NativeToValue(v any) ref.Val {
@@ -60,12 +60,12 @@ func (a adapter) NativeToValue(v any) ref.Val {
 	}
 }
 
-// valueOf are the properties of a node as a mapping, even one that looks like a handle.
+// valueOf returns properties as a CEL map, even if they look like a handle.
 func valueOf(properties map[string]any) ref.Val {
 	return types.NewStringInterfaceMap(adapter{}, properties)
 }
 
-// whyUnknown is why a handle or a sealed value has no value; "" for any other map.
+// whyUnknown returns the reason why a handle or sealed value is unknown, or "" for any other map.
 func whyUnknown(v map[string]any) string {
 	if len(v) != 1 {
 		return ""
@@ -86,13 +86,13 @@ func whyUnknown(v map[string]any) string {
 	return why
 }
 
-// The ids tell the reasons apart when unknowns are merged.
+// unknown returns an unknown value. Each reason has its own id, so that merging keeps them apart.
 func unknown(why string) ref.Val {
 	id := map[string]int64{whyLater: -1, whySensitive: -2, whyTooLong: -3}[why]
 	return types.NewUnknown(id, types.NewAttributeTrail(why))
 }
 
-// reasons are why a result is not known.
+// reasons returns the reasons why u is unknown.
 func reasons(u *types.Unknown) (why []string) {
 	for _, id := range u.IDs() {
 		trails, _ := u.GetAttributeTrails(id)
