@@ -1,9 +1,9 @@
-// Package components holds vendored components to the lock that pins them, so that what
-// is evaluated is what was locked (cli.md 14).
+// Package components verifies vendored components against the lock file, so that only locked code is evaluated (cli.md
+// 14).
 //
-// It owns the lock file, the hash of a tree, and what may lie where trees are vendored.
-// It only reads, through an fs.FS rooted at the project, and follows no link. It must
-// never know the language, a command line, or how a tree got there.
+// It owns the lock file format, the tree hash and the rules for the vendor directory. It only reads, through an fs.FS
+// rooted at the project, and follows no symlinks. It must never know the language, the command line, or how a tree was
+// fetched.
 package components
 
 import (
@@ -19,19 +19,18 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// VendorDir is where vendored trees lie in a project, one folder per alias.
+// VendorDir is the project directory that holds vendored trees, one per alias.
 const VendorDir = ".atlantis/components"
 
-// maxEntries bounds what may lie in VendorDir.
+// maxEntries is the maximum number of entries in VendorDir.
 const maxEntries = 1000
 
-// Check compares the vendored trees of a project with its lock. A tree without a pin,
-// loose code beside the trees, a link, and a tree that does not hash to its pin are
-// ComponentErrors; several are one with the others in AlsoFailed. A pin whose tree is
-// not there is none: what imports it will say so.
+// Check verifies the vendored trees of a project against its lock file. An unpinned tree, a stray code file, a symlink
+// and a hash mismatch are each a ComponentError; the first is returned with the others in AlsoFailed. A pin without a
+// tree is not an error until a config imports it.
 //
-// It returns the compiled caches in the trees that matched. The hash leaves them out, so
-// whoever may write to the project removes them.
+// Check returns the paths of Python bytecode caches in the trees. The hash does not cover them, so a caller with write
+// access should remove them.
 func Check(ctx context.Context, project fs.FS, limits Limits) (caches []string, err error) {
 	lock, err := ReadLock(project)
 	if err != nil {
@@ -58,7 +57,7 @@ func Check(ctx context.Context, project fs.FS, limits Limits) (caches []string, 
 	return h.caches, nil
 }
 
-// vendored lists VendorDir by name; nothing when there is none.
+// vendored returns the sorted entries of VendorDir, or nil if it does not exist.
 func vendored(project fs.FS) ([]fs.DirEntry, error) {
 	for at := range prefixes(VendorDir) {
 		info, err := fs.Lstat(project, at)
@@ -80,7 +79,7 @@ func vendored(project fs.FS) ([]fs.DirEntry, error) {
 	return entries, nil
 }
 
-// prefixes are the folders on the way to a path, and the path.
+// prefixes yields each ancestor directory of p, then p itself.
 func prefixes(p string) func(yield func(string) bool) {
 	return func(yield func(string) bool) {
 		for i, r := range p + "/" {
@@ -91,7 +90,7 @@ func prefixes(p string) func(yield func(string) bool) {
 	}
 }
 
-// entry judges what lies in VendorDir under one name.
+// entry checks one entry of VendorDir.
 func (h *hasher) entry(ctx context.Context, lock Lock, entry fs.DirEntry) *model.Error {
 	name, at := entry.Name(), path.Join(VendorDir, entry.Name())
 	switch mode := entry.Type(); {
@@ -118,7 +117,7 @@ func importable(name string) bool {
 	return slices.Contains([]string{".py", ".pyc", ".so", ".pyd"}, strings.ToLower(path.Ext(name)))
 }
 
-// matches hashes a tree and compares.
+// matches verifies that a vendored tree has the pinned hash.
 func (h *hasher) matches(ctx context.Context, alias string, pin Pin) *model.Error {
 	at := path.Join(VendorDir, alias)
 	hash, err := h.hash(ctx, at)
@@ -136,7 +135,7 @@ func (h *hasher) matches(ctx context.Context, alias string, pin Pin) *model.Erro
 	return nil
 }
 
-// readDir lists a folder by name; how much it holds is bounded before it is read.
+// readDir returns the sorted entries of dir. It stops reading and fails if there are more than limit.
 func readDir(project fs.FS, dir string, limit int) ([]fs.DirEntry, error) {
 	f, err := project.Open(dir)
 	if err != nil {
@@ -162,7 +161,7 @@ func errorf(format string, args ...any) *model.Error {
 	return model.Errorf(model.ComponentError, model.ClassUser, format, args...)
 }
 
-// unreadable names the path in the project, and no folder of the machine.
+// unreadable returns a read error that names the path within the project, without revealing a host directory.
 func unreadable(at string, err error) *model.Error {
 	if p, ok := errors.AsType[*fs.PathError](err); ok {
 		err = p.Err

@@ -35,31 +35,29 @@ func (l Limits) orDefault() Limits {
 }
 
 const (
-	// cacheFolder and cacheSuffix name what Python leaves beside a source. It is no part
-	// of a tree.
+	// cacheFolder and cacheSuffix identify Python's bytecode caches, which are not hashed.
 	cacheFolder = "__pycache__"
 	cacheSuffix = ".pyc"
 
-	// linkMark stands in a hash where the length of a file's path would: no path is so
-	// long, hence a link and a file never give the same bytes.
+	// linkMark is hashed for a symlink where a file has the length of its path. No path is that long, so a link and a
+	// file never hash alike.
 	linkMark = math.MaxUint64
 
-	// maxPath bounds a path in a project, in bytes, and maxDepth its parts: to open a
-	// file costs a step for each.
+	// maxPath limits a path in bytes. maxDepth limits its number of elements, each of which adds to the cost of opening
+	// it.
 	maxPath, maxDepth = 4096, 100
 )
 
 // hasher hashes trees of one project within limits that hold for all of them.
 type hasher struct {
 	project fs.FS
-	limits  Limits // what is left
+	limits  Limits // remaining budget
 
 	caches []string // found on the way
 }
 
-// hash is the hash of the tree below a folder: its files and links in path order,
-// compared part by part, each with the length of what follows, so that no byte can move
-// from a name into a content. Empty folders and modes leave no trace.
+// hash returns the hash of the tree at dir. It covers files and symlinks, ordered by path element. Names and contents
+// are length-prefixed, so their boundary is unambiguous. Empty directories and file modes are ignored.
 func (h *hasher) hash(ctx context.Context, dir string) (string, error) {
 	sum := sha256.New()
 	if err := h.folder(ctx, sum, dir, dir+"/"); err != nil {
@@ -137,7 +135,7 @@ func (h *hasher) file(ctx context.Context, sum hash.Hash, at, root string) error
 
 var errChanged = errors.New("its size changed while it was read")
 
-// copyAll writes a file of that size, and ends with its context.
+// copyAll copies r to w. It fails if r does not have exactly size bytes, or if ctx is done.
 func copyAll(ctx context.Context, w io.Writer, r io.Reader, size int64) error {
 	const step = 1 << 20
 	for left := size; left > 0; {
@@ -161,7 +159,7 @@ func copyAll(ctx context.Context, w io.Writer, r io.Reader, size int64) error {
 
 func writeText(sum hash.Hash, text string) {
 	writeLength(sum, uint64(len(text)))
-	_, _ = io.WriteString(sum, text) // a hash takes all
+	_, _ = io.WriteString(sum, text) // writing to a hash never fails
 }
 
 func writeLength(sum hash.Hash, n uint64) {

@@ -14,13 +14,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/tomltext"
 )
 
-// LockFile pins the components of a project; it lies at the project's root.
+// LockFile is the file at a project's root that pins its components.
 const LockFile = "atlantide.lock"
 
 // maxLockBytes bounds a lock file.
 const maxLockBytes = 256 << 10
 
-// Lock is what each alias is pinned to.
+// Lock maps component aliases to their pins.
 type Lock map[string]Pin
 
 // Pin is one component as it was locked.
@@ -62,8 +62,8 @@ func ReadLock(project fs.FS) (Lock, error) {
 	return ParseLock(data)
 }
 
-// ParseLock reads the text of a lock. An entry that says too little or what cannot be
-// is an error, never skipped: it would leave its tree unchecked.
+// ParseLock parses a lock file. An incomplete or invalid entry is an error, because skipping it would leave its tree
+// unchecked.
 func ParseLock(data []byte) (Lock, error) {
 	table, err := tomltext.Parse(model.ComponentError, LockFile, data)
 	if err != nil {
@@ -117,7 +117,7 @@ func pinOf(alias string, entry any) (Pin, error) {
 	return pin, nil
 }
 
-// scheme is what a hash of another scheme starts with.
+// scheme returns the scheme prefix of a hash, for messages.
 func scheme(hash string) string {
 	if name, _, ok := strings.Cut(hash, ":"); ok {
 		return name + ":"
@@ -125,7 +125,7 @@ func scheme(hash string) string {
 	return hash[:min(8, len(hash))] + "…"
 }
 
-// lockErrorf is an error about what the lock says.
+// lockErrorf returns an error about the content of the lock file.
 func lockErrorf(format string, args ...any) *model.Error {
 	err := errorf(LockFile+": "+format, args...)
 	err.File = LockFile
