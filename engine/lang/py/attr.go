@@ -6,7 +6,7 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// GetAttr is x.name: a method of a built-in value, or what the value itself offers.
+// GetAttr returns x.name: a method of a built-in value, or an attribute that x provides.
 func GetAttr(t *starlark.Thread, x starlark.Value, name string) (starlark.Value, error) {
 	if methods := methodsOf(x); methods != nil {
 		if m := methods[name]; m != nil {
@@ -57,7 +57,7 @@ func GetAttr(t *starlark.Thread, x starlark.Value, name string) (starlark.Value,
 	return nil, errNoAttr(x, name)
 }
 
-// classMethod is a method of the type, reached through a value of it.
+// classMethod returns a class method accessed through an instance, or nil.
 func classMethod(x value, name string) *Native {
 	switch x.(type) {
 	case *starlark.Dict:
@@ -120,7 +120,7 @@ func typeAttr(y *Type, name string) (value, error) {
 	}}, nil
 }
 
-// methodTable names the methods after their keys.
+// methodTable builds a method table from fns. cheap overrides the cost mode by name.
 func methodTable(cheap map[string]costMode, fns map[string]methodFunc) map[string]*method {
 	table := make(map[string]*method, len(fns))
 	for name, fn := range fns {

@@ -6,10 +6,9 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// BindArgs binds the arguments of the native called name to its parameters and gives
-// one value per parameter, nil for an absent optional one. A parameter is a name, with
-// "?" behind it when it is optional. "/" ends the positional-only parameters, "*"
-// begins the keyword-only ones.
+// BindArgs binds the arguments of the native function name to params. It returns one value per parameter, nil for an
+// omitted optional one. In params, a trailing "?" marks an optional parameter, "/" ends the positional-only ones and
+// "*" begins the keyword-only ones.
 func BindArgs(name string, params []string, args starlark.Tuple, kwargs []starlark.Tuple) ([]starlark.Value, error) {
 	s := parseParams(params)
 	if len(args) > s.positional {
@@ -96,7 +95,7 @@ func bindTexts(name string, params []string, args tuple, kwargs kwargsT) ([]stri
 	return texts, nil
 }
 
-// intArg is an argument that must be an int, or the default when it is absent.
+// intArg returns an argument that must be an int, or the default when it is absent.
 func intArg(v value, absent int64) (int64, error) {
 	if v == nil {
 		return absent, nil
@@ -116,7 +115,7 @@ func intArg(v value, absent int64) (int64, error) {
 	}
 }
 
-// sizeArg is intArg for what counts or places something: it must fit a machine word.
+// sizeArg is like intArg for a size or index, which must fit in a machine word.
 func sizeArg(v value, absent int64) (int64, error) {
 	n, err := intArg(v, absent)
 	if err == nil && (n == infinite || n == -infinite) {
@@ -125,7 +124,7 @@ func sizeArg(v value, absent int64) (int64, error) {
 	return n, err
 }
 
-// widthArg is the width of a text to be made; one beyond a machine word is infinite.
+// widthArg reads a width argument. One too large for a machine word is returned as infinite.
 func widthArg(v value) (int64, error) {
 	n, err := intArg(v, 0)
 	if err == nil && n == -infinite {

@@ -4,7 +4,7 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// Builtins are the names every config sees (lang.md §8.1), the types among them.
+// Builtins returns the built-in functions and types of the language (lang.md §8.1).
 func Builtins() starlark.StringDict {
 	types := []*Type{StrType, IntType, FloatType, BoolType, ListType, DictType, TupleType, SetType, FrozenSetType}
 	names := make(starlark.StringDict, len(types)+len(builtinFuncs))
@@ -69,7 +69,7 @@ func makeAny(t *thread, args tuple, kwargs kwargsT) (value, error) {
 	return quantify(t, "any", true, args, kwargs)
 }
 
-// quantify looks for an element whose truth is wanted.
+// quantify implements any and all by searching for an element whose truth value equals wanted.
 func quantify(t *thread, name string, wanted bool, args tuple, kwargs kwargsT) (value, error) {
 	bound, err := BindArgs(name, []string{"iterable", "/"}, args, kwargs)
 	if err != nil {
@@ -79,8 +79,8 @@ func quantify(t *thread, name string, wanted bool, args tuple, kwargs kwargsT) (
 	return starlark.Bool(found == wanted), err
 }
 
-// walk visits elements until visit answers true, and says whether it did. Elements of
-// an iterator are paid for by the batch.
+// walk calls visit for each element until it returns true, and reports whether it did. The elements of an iterator are
+// charged in batches.
 func walk(t *thread, x value, visit func(value) (bool, error)) (bool, error) {
 	next, err := stepsOf(t, x)
 	if err != nil {
@@ -143,7 +143,7 @@ func makeLen(t *thread, args tuple, kwargs kwargsT) (value, error) {
 	return starlark.MakeInt64(n), nil
 }
 
-// extreme is min or max: the first element that no other beats.
+// extreme implements min or max. The first of equal elements wins.
 func extreme(name, op string) nativeFunc {
 	return func(t *thread, args tuple, kwargs kwargsT) (value, error) {
 		bound, err := BindArgs(name, []string{"*", "key?", "default?"}, nil, kwargs)

@@ -8,9 +8,8 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// Call is fn(*args, **kwargs). A function of the config is checked for its arguments
-// and entered; anything else first pays for a walk over its arguments and gets its
-// set arguments as sorted lists (lang.md §4.2, §7.1).
+// Call calls fn(*args, **kwargs). For a function of the config it first validates the arguments. For any other callable
+// it first charges for traversing the arguments, and converts sets among them to sorted lists (lang.md §4.2, §7.1).
 func Call(t *starlark.Thread, fn starlark.Value, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
 	m := MeterOf(t)
 	if method, ok := fn.(*BoundFunction); ok {
@@ -74,8 +73,8 @@ func callNative(t *thread, m *Meter, mode costMode, recv value, args tuple, kwar
 	return fn(t, args, kwargs)
 }
 
-// callUnbound calls a method through its type. The receiver pays as the argument that it
-// is, and stays the set that the method is to read or change.
+// callUnbound calls a method through its type. The receiver is charged like an argument, but a set receiver is not
+// converted to a list.
 func callUnbound(t *thread, m *Meter, fn *Native, args tuple, kwargs kwargsT) (value, error) {
 	if err := m.chargeArgs(fn.mode, args[:1], nil); err != nil {
 		return nil, err
@@ -149,13 +148,12 @@ func functionName(fn *starlark.Function) string {
 	if fn.Name() == "lambda" {
 		return "<lambda>"
 	}
-	// A config's name holds no "%"; what follows one tells namesakes apart.
+	// Package lower appends "%" and a suffix to tell equal names apart.
 	name, _, _ := strings.Cut(fn.Name(), "%")
 	return name
 }
 
-// bindCost is what binding takes: every keyword is looked for among the parameters.
-// That of an ordinary call is part of the call.
+// bindCost returns the cost of matching keywords to parameters. It is zero for a call of ordinary size.
 func bindCost(fn *starlark.Function, kwargs kwargsT) int64 {
 	const ordinary = 1024
 	if work := int64(fn.NumParams()) * int64(len(kwargs)+1); work > ordinary {
@@ -164,7 +162,7 @@ func bindCost(fn *starlark.Function, kwargs kwargsT) int64 {
 	return 0
 }
 
-// checkArity binds the arguments as the VM will, for an error at the call.
+// checkArity binds the arguments as the VM will, so that a mismatch is reported at the call site.
 func checkArity(fn *starlark.Function, args tuple, kwargs kwargsT) error {
 	n := fn.NumParams()
 	name := functionName(fn)

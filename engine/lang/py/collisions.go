@@ -6,10 +6,9 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// Starlark's hash tables chain what collides, and the hashes of numbers, tuples and
-// short texts can be foreseen. A config could so make one step walk a chain of any
-// length. The meter therefore counts the keys of large tables by their hash and charges
-// the chain that a key may meet (lang.md §7.3: charge before doing).
+// Starlark's hash tables chain colliding keys, and the hashes of numbers, tuples and short strings are predictable. A
+// config could exploit that to make one step traverse an arbitrarily long chain. The meter therefore counts the keys of
+// large tables by hash, and charges in advance for the chain that a key may hit (lang.md §7.3).
 
 const (
 	// chainFree is the size of a table up to which a chain costs nothing.
@@ -18,8 +17,7 @@ const (
 	shortText = 12
 )
 
-// chargeChain takes the cost of the chain k may meet in a table of n entries. Without
-// a meter there is none to take it from.
+// chargeChain charges for the collision chain that k may hit in a table of n entries. A nil meter charges nothing.
 func (m *Meter) chargeChain(n int, k value) error {
 	if m == nil || n <= chainFree || !foreseeable(k) {
 		return nil
@@ -28,7 +26,7 @@ func (m *Meter) chargeChain(n int, k value) error {
 	if err != nil {
 		return nil //nolint:nilerr // findKey says what is wrong
 	}
-	// A key of the same hash is compared; one that only shares the bucket is passed.
+	// Keys with the same hash are compared; keys that only share the bucket are skipped, which is cheaper.
 	passed := int64(n) / 64
 	if _, ok := k.(starlark.String); ok {
 		passed = int64(n) / 1024
@@ -52,8 +50,8 @@ func (m *Meter) addEntry(n int, k value) error {
 	return m.Reserve(entryBytes)
 }
 
-// foreseeable reports whether keys like k can be chosen to collide, as functions do that
-// share a name. Small ints cannot: there are too few of them.
+// foreseeable reports whether a config can choose keys like k so that they collide, as with functions of the same name.
+// There are too few small ints for that.
 func foreseeable(k value) bool {
 	switch k := k.(type) {
 	case starlark.String:
@@ -70,8 +68,7 @@ func foreseeable(k value) bool {
 	}
 }
 
-// chains is the work of comparing a set with another of the same elements, beyond one
-// step for each: what its colliding elements walk.
+// chains returns the extra cost that hash collisions add to comparing s with an equal set.
 func chains(s *starlark.Set) int64 {
 	if s.Len() <= chainFree {
 		return 0

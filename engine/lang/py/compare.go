@@ -10,7 +10,7 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// Compare is x op y for op of < <= > >= == != in, not in, is, is not.
+// Compare returns x op y for op of < <= > >= == != in, not in, is, is not.
 func Compare(t *starlark.Thread, op string, x, y starlark.Value) (starlark.Value, error) {
 	switch op {
 	case "==", "!=":
@@ -39,7 +39,7 @@ func equal(t *thread, x, y value) (bool, error) {
 	return equality{m}.eq(x, y, 0)
 }
 
-// chargeScalars takes the cost of comparing two texts, ints or handles.
+// chargeScalars charges for comparing two strings, ints or handles.
 func (m *Meter) chargeScalars(x, y value) error {
 	switch x := x.(type) {
 	case starlark.String:
@@ -78,8 +78,8 @@ func (m *Meter) chargeCompare(x, y value) error {
 	return nil
 }
 
-// equality compares what is charged already; it charges the chains of colliding keys
-// and the parts of composites.
+// equality compares values whose traversal is already charged. It charges only for hash collisions and the parts of
+// composites.
 type equality struct{ m *Meter }
 
 func (e equality) eq(x, y value, depth int) (bool, error) {
@@ -193,7 +193,7 @@ func (e equality) dicts(x, y *starlark.Dict, depth int) (bool, error) {
 	return true, nil
 }
 
-// compareNumbers is exact between ints and floats; a NaN is ordered with nothing.
+// compareNumbers compares ints and floats exactly. ordered is false if either is NaN.
 func compareNumbers(x, y value) (c int, ordered bool) {
 	xi, xInt := asInt(x)
 	yi, yInt := asInt(y)
@@ -219,7 +219,7 @@ func compareNumbers(x, y value) (c int, ordered bool) {
 	}
 }
 
-// maxFloatBits is the length of the largest int that is a float.
+// maxFloatBits is the bit length of the largest int that converts to a float.
 const maxFloatBits = 1024
 
 func compareIntFloat(i starlark.Int, f float64) (int, bool) {
@@ -316,7 +316,7 @@ func (e equality) orderSequences(op string, x, y starlark.Indexable, depth int) 
 	return decide(op, x.Len()-y.Len()), nil
 }
 
-// isSame is identity, and for ints, floats and strs equality of the same type.
+// isSame implements the is operator: identity, or for ints, floats and strs, equal type and value.
 func isSame(x, y value) bool {
 	switch x := x.(type) {
 	case starlark.Int:
@@ -403,7 +403,7 @@ func sequenceContains(m *Meter, c starlark.Indexable, x value) (bool, error) {
 	return found, err
 }
 
-// indexOf is the place of the first element that is or equals x.
+// indexOf returns the index of the first element in [lo, hi) that is or equals x.
 func indexOf(m *Meter, c starlark.Indexable, x value, lo, hi int) (int, bool, error) {
 	for i := lo; i < hi && i < c.Len(); i++ {
 		e := c.Index(i)

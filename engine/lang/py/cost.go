@@ -6,12 +6,11 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// deep is the number of nodes a full walk over v visits (lang.md §7.1). It stops
-// once past what the meter has left, and answers infinite for a value that is cyclic
-// or nested too deeply to walk.
+// deep returns the number of nodes that a full traversal of v visits (lang.md §7.1). It stops once that exceeds the
+// remaining fuel, and returns infinite for a cyclic or too deeply nested value.
 func (m *Meter) deep(v value) int64 { return m.deepWithin(v, m.Left()) }
 
-// deepWithin is deep with its own limit; an answer above the limit is a lower bound.
+// deepWithin is like deep with an explicit limit. A result above the limit is a lower bound.
 func (m *Meter) deepWithin(v value, limit int64) int64 {
 	switch v := v.(type) {
 	case starlark.String:
@@ -19,14 +18,14 @@ func (m *Meter) deepWithin(v value, limit int64) int64 {
 	case Bytes:
 		return 1 + int64(len(v))
 	case starlark.Int, starlark.Bool, starlark.NoneType, starlark.Float:
-		return 1 // as child has it, without a coster
+		return 1 // fast path; same result as coster.child
 	}
 	c := coster{m: m, limit: limit}
 	c.child(v, 0)
 	return c.n
 }
 
-// chargeDeep takes the cost of a walk over v if v is a container.
+// chargeDeep charges for traversing v if it is a container.
 func (m *Meter) chargeDeep(v value) error {
 	if !isContainer(v) {
 		return nil
@@ -34,7 +33,7 @@ func (m *Meter) chargeDeep(v value) error {
 	return m.chargeWalk(v)
 }
 
-// chargeWalk takes the cost of a walk over v, whatever it is.
+// chargeWalk charges for traversing v, whatever its type.
 func (m *Meter) chargeWalk(v value) error {
 	return m.Charge(m.deep(v))
 }
@@ -48,8 +47,7 @@ func isContainer(v value) bool {
 	}
 }
 
-// keyCost is the cost of hashing v and comparing it as a key: of the walk, and of what a
-// Weighted part of it weighs.
+// keyCost returns the cost of hashing and comparing v as a key: its traversal plus the weight of any Weighted parts.
 func (m *Meter) keyCost(v value) int64 {
 	switch v := v.(type) {
 	case starlark.String, Bytes, starlark.Int, starlark.Bool, starlark.NoneType, starlark.Float:
@@ -62,7 +60,7 @@ func (m *Meter) keyCost(v value) int64 {
 	return c.n
 }
 
-// chargeBits takes the cost of arithmetic on ints; that on small ones is free.
+// chargeBits charges for arithmetic on large ints. Small ones are free.
 func (m *Meter) chargeBits(ints ...starlark.Int) error {
 	total := int64(0)
 	for _, i := range ints {
@@ -77,7 +75,7 @@ func (m *Meter) chargeBits(ints ...starlark.Int) error {
 type coster struct {
 	m        *Meter
 	n, limit int64
-	weigh    bool // count what a Weighted weighs
+	weigh    bool // include the weight of Weighted values
 }
 
 func (c *coster) add(n int64) bool {
@@ -85,9 +83,9 @@ func (c *coster) add(n int64) bool {
 	return c.n <= c.limit
 }
 
-// child counts v below the top; it answers false when there is no use in going on.
+// child adds the cost of a nested value. It returns false once counting can stop.
 func (c *coster) child(v value, depth int) bool {
-	if depth > maxDepth || c.m.tick() != nil { // Charge will say which
+	if depth > maxDepth || c.m.tick() != nil { // Charge reports the reason
 		c.n = infinite
 		return false
 	}
@@ -161,8 +159,8 @@ func (c *coster) set(s *starlark.Set, depth int) bool {
 	return true
 }
 
-// smallerDeep is the smaller deep of two containers. It does not walk the larger one
-// much further than the smaller.
+// smallerDeep returns the smaller of deep(x) and deep(y), without traversing much more of the larger container than of
+// the smaller.
 func (m *Meter) smallerDeep(x, y value) int64 {
 	left := m.Left()
 	for limit := int64(256); ; limit *= 4 {

@@ -13,8 +13,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Helpers are the pure functions every config sees, also attributes of atlantide
-// (lang.md §8.2).
+// Helpers returns the language's pure functions, which are both builtins and attributes of atlantide (lang.md §8.2).
 func Helpers() starlark.StringDict {
 	return starlark.StringDict{
 		"uuid5":           NewNative("uuid5", uuid5),
@@ -48,7 +47,7 @@ func uuid5(_ *thread, args tuple, kwargs kwargsT) (value, error) {
 	return starlark.String(uuid.NewSHA1(uuid.NewSHA1(uuidRoot, namespace), name).String()), nil
 }
 
-// encodedArgs binds texts that are encoded, as the reference's .encode() does.
+// encodedArgs binds string arguments and encodes them as Python's str.encode does.
 func encodedArgs(name string, params []string, args tuple, kwargs kwargsT) ([][]byte, error) {
 	bound, err := BindArgs(name, params, args, kwargs)
 	if err != nil {
@@ -166,8 +165,8 @@ func decodeBase64(text []byte) ([]byte, error) {
 	}
 }
 
-// merge is merge(*dicts): later ones win, dict under dict merges, keys keep the order
-// in which they were first seen. What is taken unmerged is shared.
+// merge implements merge(*dicts). Later values win, nested dicts are merged recursively, and keys keep their first
+// position. Unmerged values are shared, not copied.
 func merge(t *thread, args tuple, kwargs kwargsT) (value, error) {
 	if len(kwargs) > 0 {
 		return nil, TypeErrorf("merge() takes no keyword arguments")
@@ -190,7 +189,7 @@ func merge(t *thread, args tuple, kwargs kwargsT) (value, error) {
 	return merged, nil
 }
 
-// mergeTwo is a new dict; neither operand changes.
+// mergeTwo returns a new dict; neither operand changes.
 func mergeTwo(m *Meter, x, y *starlark.Dict, depth int) (*starlark.Dict, error) {
 	if depth > maxDepth {
 		return nil, errTooDeep()
@@ -223,8 +222,8 @@ func mergeTwo(m *Meter, x, y *starlark.Dict, depth int) (*starlark.Dict, error) 
 	return merged, nil
 }
 
-// slugify decomposes, drops what is not ASCII, lowers, and puts "-" for every run of
-// other characters, none at the ends.
+// slugify decomposes the string, drops non-ASCII characters, lowercases it, and joins the runs of letters and digits
+// with "-".
 func slugify(t *thread, args tuple, kwargs kwargsT) (value, error) {
 	bound, err := BindArgs("slugify", []string{"s"}, args, kwargs)
 	if err != nil {

@@ -65,8 +65,7 @@ func dictPop(t *thread, recv value, args tuple, kwargs kwargsT) (value, error) {
 	return v, err
 }
 
-// lookUp is what get and pop have in common: the value of a key, else the given default,
-// else nil.
+// lookUp implements the shared part of get and pop. It returns the key's value, else the given default, else nil.
 func lookUp(t *thread, name string, find func(*Meter, *starlark.Dict, value) (value, bool, error),
 	recv value, args tuple, kwargs kwargsT,
 ) (v, key value, err error) {
@@ -93,7 +92,7 @@ func dictPopitem(t *thread, recv value, args tuple, kwargs kwargsT) (value, erro
 	if d.Len() == 0 {
 		return nil, KeyErrorf("'popitem(): dictionary is empty'")
 	}
-	// The table has no way to its last entry but through all of them.
+	// Reaching the last entry requires iterating over all of them.
 	if err := MeterOf(t).Charge(int64(d.Len()) / 16); err != nil {
 		return nil, err
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/pytext"
 )
 
-// Error is a Python error. The evaluator makes a LanguageError of it, keeping the
-// name in the text (lang.md §1).
+// Error is a Python exception. The evaluator converts it to a LanguageError whose text keeps the exception's name
+// (lang.md §1).
 type Error = pytext.Error
 
 func errorf(name, format string, args []any) error {
@@ -46,7 +46,7 @@ func LanguageErrorf(format string, args ...any) error {
 	return model.Errorf(model.LanguageError, model.ClassUser, format, args...)
 }
 
-// memoryErrorf is a fuelErrorf of what more memory would have let through.
+// memoryErrorf is like fuelErrorf for an exceeded memory limit. It wraps model.ErrEvaluationMemory.
 func memoryErrorf(format string, args ...any) error {
 	err := model.Errorf(model.FuelExhaustedError, model.ClassUser, format, args...)
 	err.Cause = model.ErrEvaluationMemory

@@ -6,8 +6,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/pytext"
 )
 
-// Format is one replacement field of an f-string: value, then conversion (0, 's', 'r'
-// or 'a'), then the format specification (lang.md §5.10).
+// Format formats one replacement field of an f-string. It applies the conversion (0, 's', 'r' or 'a') to x, then the
+// format specification (lang.md §5.10).
 func Format(t *starlark.Thread, x starlark.Value, conv byte, spec string) (string, error) {
 	switch conv {
 	case 'r', 'a', 's':
@@ -48,8 +48,7 @@ func Format(t *starlark.Thread, x starlark.Value, conv byte, spec string) (strin
 	}
 }
 
-// chargeDigits takes what writing an int costs. The digits of one of a machine word are
-// free.
+// chargeDigits charges for formatting an int. One that fits a machine word costs no fuel.
 func (m *Meter) chargeDigits(i starlark.Int) error {
 	if err := m.chargeBits(i, i); err != nil {
 		return err
@@ -72,7 +71,7 @@ func convert(t *thread, x value, conv byte) (string, error) {
 	}
 }
 
-// digitRuns is the sum of the numbers in a specification.
+// digitRuns returns the sum of the numbers in a specification.
 func digitRuns(spec string) int64 {
 	total, run := int64(0), int64(0)
 	for _, r := range spec {

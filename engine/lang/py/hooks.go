@@ -7,16 +7,15 @@ import (
 // Optional interfaces of a value defined outside this package. A value with none of
 // them has identity, truth and attributes, and nothing else.
 
-// Renderer has a text form that is the same in every run. What it renders of its
-// parts goes through Repr, which charges.
+// Renderer is a value with a deterministic repr. It must render its parts through Repr, which charges for them.
 type Renderer interface {
 	PyRepr(t *starlark.Thread) (string, error)
 }
 
-// TypeNamer names its type in messages; without it the value's Type() stands.
+// TypeNamer overrides the type name shown in messages, which defaults to Type().
 type TypeNamer interface{ PyType() string }
 
-// AttrGetter has attributes that may have to be computed; nil is none of that name.
+// AttrGetter is a value with computed attributes. PyGetAttr returns nil for an unknown name.
 type AttrGetter interface {
 	PyGetAttr(t *starlark.Thread, name string) (starlark.Value, error)
 }
@@ -37,7 +36,7 @@ type Comparer interface {
 	PyEqual(other starlark.Value) (equal, ok bool)
 }
 
-// TypeName is the type's name as messages give it (lang.md §1).
+// TypeName returns the type's name as messages give it (lang.md §1).
 func TypeName(x starlark.Value) string {
 	switch x := x.(type) {
 	case starlark.String:
@@ -57,11 +56,11 @@ func TypeName(x starlark.Value) string {
 	}
 }
 
-// Weighted is a value whose comparison or hash walks more than one step is meant for: a
-// handle with long texts, a combinator of many operands. PyWeight is how many steps.
+// Weighted is a value that costs more than one step to compare or hash, such as a handle with long strings or a
+// combinator with many operands. PyWeight returns the number of steps.
 type Weighted interface{ PyWeight() int64 }
 
-// Composite is compared by its Go type and its parts. A value holding values of a
-// config implements it and not Comparer, so that the comparison of a cyclic or shared
-// structure stays bounded. Its Hash must agree.
+// Composite is a value that is compared by its Go type and its parts. A value that contains config values must
+// implement Composite instead of Comparer, so that comparing cyclic or shared structures stays bounded. Its Hash must
+// be consistent with that equality.
 type Composite interface{ PyParts() starlark.Tuple }

@@ -6,7 +6,7 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// GetItem is x[key].
+// GetItem returns x[key].
 func GetItem(t *starlark.Thread, x, key starlark.Value) (starlark.Value, error) {
 	m := MeterOf(t)
 	switch x := x.(type) {
@@ -123,7 +123,7 @@ func typeItem(y *Type, key value) (value, error) {
 	return newAlias(y.name + "[" + text.String() + "]")
 }
 
-// indexIn is an index into a sequence of length n, negative ones from the end.
+// indexIn converts key to an index into a sequence of length n. Negative keys count from the end.
 func indexIn(what string, key value, n int64) (int64, error) {
 	i, ok := asInt(key)
 	if !ok {
@@ -165,8 +165,8 @@ func SetItem(t *starlark.Thread, x, key, v starlark.Value) error {
 	}
 }
 
-// NewDict is a dict display: pairs is a list of (key, value) tuples. An equal key
-// keeps its place and spelling, the last value wins.
+// NewDict builds a dict literal from (key, value) tuples. For equal keys, the first key and position and the last value
+// are kept.
 func NewDict(t *starlark.Thread, pairs starlark.Indexable) (*starlark.Dict, error) {
 	m := MeterOf(t)
 	if err := m.Reserve(dictBytes); err != nil {
@@ -185,7 +185,7 @@ func NewDict(t *starlark.Thread, pairs starlark.Indexable) (*starlark.Dict, erro
 	return d, nil
 }
 
-// NewSet is a set display.
+// NewSet builds a set literal.
 func NewSet(t *starlark.Thread, elems starlark.Indexable) (*starlark.Set, error) {
 	m := MeterOf(t)
 	if err := m.Reserve(dictBytes); err != nil {

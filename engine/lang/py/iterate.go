@@ -4,9 +4,9 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// Iterate is what a "for" walks: a list live, a str by code point, a dict by key with
-// a check of its size, a set in order, a one-shot iterator onwards (lang.md §5.8). The
-// result locks nothing. An error on the way stops the VM; Meter.Cause has it.
+// Iterate returns the iterator for a for loop over x (lang.md §5.8). It sees changes to a list, yields a str by code
+// point and a set in order, fails if a dict changes size, and resumes a one-shot iterator. It does not lock x against
+// mutation. An error during iteration stops the VM and is reported by Meter.Cause.
 func Iterate(t *starlark.Thread, x starlark.Value) (starlark.Iterable, error) {
 	next, err := stepsOf(t, x)
 	if err != nil {
@@ -15,7 +15,7 @@ func Iterate(t *starlark.Thread, x starlark.Value) (starlark.Iterable, error) {
 	return &Iterator{kind: "iterator", t: t, next: next}, MeterOf(t).Reserve(0)
 }
 
-// Collect is Iterate for a comprehension, which keeps something of every round.
+// Collect is like Iterate for a comprehension, and also charges memory for each element.
 func Collect(t *starlark.Thread, x starlark.Value) (starlark.Iterable, error) {
 	next, err := stepsOf(t, x)
 	if err != nil {
@@ -34,8 +34,7 @@ func Collect(t *starlark.Thread, x starlark.Value) (starlark.Iterable, error) {
 // stepFunc gives the next element, or nil at the end.
 type stepFunc func() (value, error)
 
-// Iterator is a one-shot iterator: what map, filter, zip, enumerate and reversed
-// give, and the walk of a loop.
+// Iterator is a one-shot iterator. It drives loops and is returned by map, filter, zip, enumerate and reversed.
 type Iterator struct {
 	kind  string
 	t     *thread
@@ -62,7 +61,7 @@ func (it *Iterator) Truth() starlark.Bool { return true }
 // Hash is by kind; equality is identity.
 func (it *Iterator) Hash() (uint32, error) { return hashText(it.kind), nil }
 
-// Iterate goes on where the iterator stands.
+// Iterate resumes at the iterator's current position.
 func (it *Iterator) Iterate() starlark.Iterator { return it }
 
 // Next implements starlark.Iterator.
@@ -82,7 +81,7 @@ func (it *Iterator) Next(p *starlark.Value) bool {
 // Done implements starlark.Iterator.
 func (*Iterator) Done() {}
 
-// stepsOf starts a walk over x.
+// stepsOf returns a function that yields the elements of x.
 func stepsOf(t *thread, x value) (stepFunc, error) {
 	switch x := x.(type) {
 	case *starlark.List:
@@ -117,7 +116,7 @@ func stepsOf(t *thread, x value) (stepFunc, error) {
 	}
 }
 
-// indexSteps walks by index, so that what is appended meanwhile is reached too.
+// indexSteps iterates by index, so it also yields elements appended during iteration.
 func indexSteps(x starlark.Indexable) stepFunc {
 	i := 0
 	return func() (value, error) {
@@ -141,7 +140,7 @@ func textSteps(s string) stepFunc {
 	}
 }
 
-// steps walks the entries there are now, and fails once their number has changed.
+// steps iterates over the current keys, and fails if the dict changes size.
 func (v *View) steps(t *thread) (stepFunc, error) {
 	n := v.d.Len()
 	m := MeterOf(t)
@@ -182,7 +181,7 @@ func (v *View) steps(t *thread) (stepFunc, error) {
 	}, nil
 }
 
-// lengthOf is the number of elements of what has one.
+// lengthOf returns the length of x. ok is false if x has none.
 func lengthOf(m *Meter, x value) (n int64, ok bool, err error) {
 	switch x := x.(type) {
 	case starlark.String:
@@ -202,8 +201,8 @@ func lengthOf(m *Meter, x value) (n int64, ok bool, err error) {
 // drainBatch is how many elements are drained between two charges.
 const drainBatch = 1024
 
-// drain is the elements of an iterable, in a new slice. What the elements cost is the
-// caller's; an iterator without a length pays for the memory as it goes.
+// drain returns the elements of an iterable in a new slice. The caller charges for the elements; for an iterator
+// without a length, drain charges as it goes.
 func drain(t *thread, x value) ([]value, error) {
 	m := MeterOf(t)
 	var elems []value
@@ -246,8 +245,7 @@ func drain(t *thread, x value) ([]value, error) {
 	}
 }
 
-// drained accounts for the batch of elements that comes after the first n; those of an
-// iterator have not been paid for.
+// drained charges for the batch of elements after the first n. If unsized is set, it charges fuel as well as memory.
 func (m *Meter) drained(n int64, unsized bool) error {
 	if err := m.Size((n + drainBatch) * 16); err != nil {
 		return err
@@ -266,8 +264,8 @@ func (m *Meter) drained(n int64, unsized bool) error {
 	return m.Reserve(drainBatch * partBytes)
 }
 
-// Unpack is the elements of x for n targets; the target at star, if star is not
-// negative, takes the surplus as a list (lang.md §4.3).
+// Unpack unpacks x into n targets. If star is not negative, that target gets the remaining elements as a list (lang.md
+// §4.3).
 func Unpack(t *starlark.Thread, x starlark.Value, n, star int) (starlark.Tuple, error) {
 	if star >= 0 {
 		return unpackStarred(t, x, n, star)
@@ -332,8 +330,8 @@ func unpackStarred(t *thread, x value, n, star int) (tuple, error) {
 	return append(elems, all[after:]...), nil
 }
 
-// Chain is the arguments of a call with starred ones: every iterable expanded, its
-// length charged before (lang.md §7.1).
+// Chain concatenates iterables, as for a call with starred arguments. It charges for each one's length before expanding
+// it (lang.md §7.1).
 func Chain(t *starlark.Thread, iterables ...starlark.Value) (starlark.Tuple, error) {
 	m := MeterOf(t)
 	var args tuple
@@ -362,7 +360,7 @@ func Chain(t *starlark.Thread, iterables ...starlark.Value) (starlark.Tuple, err
 	return args, nil
 }
 
-// notIterable asks whether a function was meant to be called.
+// notIterable returns the TypeError for a non-iterable. For a function, the hint suggests calling it.
 func notIterable(x value) error {
 	err := &Error{Name: "TypeError", Message: "'" + TypeName(x) + "' object is not iterable"}
 	if f, ok := x.(starlark.Callable); ok && TypeName(x) == "function" && f.Name() != "lambda" {

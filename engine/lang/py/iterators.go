@@ -4,8 +4,8 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// newIterator is a one-shot iterator over the given ones. A chain of iterators is
-// walked by recursion, so its length has the bound of calls.
+// newIterator returns a one-shot iterator that reads from over. Nested iterators advance recursively, so the call depth
+// limit applies to their nesting.
 func newIterator(t *thread, kind string, over tuple, next stepFunc) (value, error) {
 	depth := 0
 	for _, x := range over {

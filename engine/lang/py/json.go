@@ -9,8 +9,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// toJSON is to_json(v): sorted keys, no spaces, non-ASCII kept (lang.md §8.2). What
-// the walk costs is charged by the call.
+// toJSON implements to_json(v): sorted keys, no spaces, non-ASCII kept (lang.md §8.2). Call has already charged for
+// traversing v.
 func toJSON(t *thread, args tuple, kwargs kwargsT) (value, error) {
 	bound, err := BindArgs("to_json", []string{"value"}, args, kwargs)
 	if err != nil {
@@ -107,7 +107,7 @@ func (w *jsonWriter) array(v starlark.Indexable, depth int) error {
 	return nil
 }
 
-// object sorts by the keys themselves, before they become texts.
+// object writes a dict, sorting the keys before they are converted to strings.
 func (w *jsonWriter) object(d *starlark.Dict, depth int) error {
 	entries := d.Items()
 	var failed error
@@ -157,7 +157,7 @@ func jsonKey(k value) (string, error) {
 	}
 }
 
-// jsonLen is how long a text will be in JSON, about.
+// jsonLen estimates the length of s as a JSON string.
 func jsonLen(s string) int64 {
 	n := int64(len(s))
 	if n < longText {

@@ -40,7 +40,7 @@ type jsonParser struct {
 	at int
 }
 
-// fail is the error at a place, which it gives in code points.
+// fail returns a JSONDecodeError for byte offset at, with the position given in code points.
 func (p *jsonParser) fail(what string, at int) error {
 	before := p.s[:min(at, len(p.s))]
 	line := strings.Count(before, "\n") + 1

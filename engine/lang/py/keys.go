@@ -4,9 +4,9 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// In a dict or set True, 1 and 1.0 are one key, the first one stays (lang.md §5.3).
-// Starlark's table already treats 1 and 1.0 so, but not a bool. A key, or a tuple
-// holding one, that equals 0 or 1 is therefore looked for in its other spellings.
+// In a dict or set, True, 1 and 1.0 are the same key, and the first one inserted is kept (lang.md §5.3). Starlark
+// already equates 1 and 1.0, but not bools. A key that equals 0 or 1, or a tuple containing one, is therefore also
+// looked up with bools and ints swapped; these variants are called spellings.
 
 // table is what a dict and a set have in common.
 type table interface {
@@ -37,7 +37,7 @@ func (t setTable) scan(yield func(value) bool) { t.s.Elements()(yield) }
 // is tried; beyond, the table is searched.
 const maxSpellings = 4
 
-// findKey is the key of the table that equals k, or k itself and false.
+// findKey returns the key in the table that equals k, or k and false.
 func findKey(m *Meter, t table, k value) (value, bool, error) {
 	if err := checkHashable(k); err != nil {
 		return nil, false, err
@@ -99,8 +99,7 @@ func findTuple(m *Meter, t table, k tuple) (value, bool, error) {
 	return k, false, nil
 }
 
-// respell is the bool for a number that equals 0 or 1, the int for a bool, and nil
-// for anything else.
+// respell returns the bool for a number that equals 0 or 1, the int for a bool, and nil for anything else.
 func respell(k value) value {
 	switch k := k.(type) {
 	case starlark.Bool:
@@ -148,7 +147,7 @@ func spellTuple(k tuple, bits *int) tuple {
 	return spelled
 }
 
-// checkHashable refuses what may not be a key, naming the part that may not.
+// checkHashable rejects an unhashable key, naming the type of the offending part.
 func checkHashable(k value) error {
 	switch k := k.(type) {
 	case starlark.String, starlark.Int, starlark.Bool, starlark.Float, starlark.NoneType, *FrozenSet:
@@ -170,7 +169,7 @@ func checkHashable(k value) error {
 	}
 }
 
-// hashOf is a hash under which True, 1 and 1.0 agree at any depth.
+// hashOf returns a hash under which True, 1 and 1.0 agree at any depth.
 func hashOf(v value) (uint32, error) {
 	switch v := v.(type) {
 	case starlark.Bool:
@@ -190,9 +189,8 @@ func hashOf(v value) (uint32, error) {
 	}
 }
 
-// chargeKey takes the cost of using k as a key of a table of n entries: the walk over
-// a tuple or frozenset, the hash of a long text, the search for a tuple that has many
-// spellings.
+// chargeKey charges for using k as a key in a table of n entries: traversing a tuple or frozenset, hashing a long
+// string, or scanning the table for a tuple with many spellings.
 func (m *Meter) chargeKey(n int, k value) error {
 	switch k := k.(type) {
 	case starlark.String:
@@ -201,7 +199,7 @@ func (m *Meter) chargeKey(n int, k value) error {
 		}
 	case starlark.Tuple:
 		if err := m.Charge(m.keyCost(k)); err != nil {
-			return err // before another walk: shared parts may make it endless
+			return err // stop here: shared parts could make the next traversal exponential
 		}
 		if countWithin(k, 0) > maxSpellings {
 			return m.Charge(int64(n))
@@ -213,7 +211,7 @@ func (m *Meter) chargeKey(n int, k value) error {
 	return nil
 }
 
-// countWithin is countSpellable with an end to its depth, for keys not yet charged.
+// countWithin is like countSpellable with a depth limit, for keys that are not charged yet.
 func countWithin(k tuple, depth int) int {
 	if depth > maxDepth {
 		return maxSpellings + 1
@@ -232,7 +230,7 @@ func countWithin(k tuple, depth int) int {
 	return n
 }
 
-// dictGet looks k up; the charge is the caller's.
+// dictGet looks up k. The caller charges for the key.
 func dictGet(m *Meter, d *starlark.Dict, k value) (value, bool, error) {
 	k, found, err := findKey(m, dictTable{d}, k)
 	if err != nil || !found {
@@ -278,8 +276,8 @@ func setHas(m *Meter, s *starlark.Set, k value) (bool, error) {
 	return found, err
 }
 
-// setAdd puts k into the set unless it is there. A second NaN would render like the
-// first, so that the set could have no order (§5.7); it is refused here.
+// setAdd adds k to the set. It rejects a second NaN, which would have the same repr as the first and leave the set's
+// order undefined (§5.7).
 func setAdd(m *Meter, s *starlark.Set, k value) error {
 	if err := m.chargeKey(s.Len(), k); err != nil {
 		return err

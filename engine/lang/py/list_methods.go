@@ -127,7 +127,7 @@ func sequenceIndex(t *thread, recv value, args tuple, kwargs kwargsT) (value, er
 	return starlark.MakeInt(i), nil
 }
 
-// window is the start and end of a search, as a slice reads them; lo may pass n.
+// window converts the start and end of a search as for a slice. lo may exceed n.
 func window(start, end value, n int64) (lo, hi int64, err error) {
 	read := func(v value, absent int64) (int64, error) {
 		if v == nil || v == starlark.None {
@@ -166,7 +166,7 @@ func listInsert(t *thread, recv value, args tuple, kwargs kwargsT) (value, error
 	return callOwn(t, list, "insert", tuple{starlark.MakeInt64(min(at, n)), bound[1]})
 }
 
-// callOwn calls a method of starlark's own list, which reaches the elements.
+// callOwn calls Starlark's own list method, which has direct access to the elements.
 func callOwn(t *thread, list *starlark.List, name string, args tuple) (value, error) {
 	own, err := list.Attr(name)
 	if err != nil {
@@ -179,7 +179,7 @@ func callOwn(t *thread, list *starlark.List, name string, args tuple) (value, er
 	return v, nil
 }
 
-// moveShift is how many elements a step of fuel moves in a pop from the front.
+// moveShift scales the fuel cost of moving elements in a pop from the front.
 const moveShift = 8
 
 func listPop(t *thread, recv value, args tuple, kwargs kwargsT) (value, error) {

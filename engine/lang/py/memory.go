@@ -4,9 +4,9 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// What values take on a 64-bit machine, in bytes, rounded up. A value may be charged
-// more than it takes and never much less: the collector lets the heap grow to twice
-// what is alive, and that is all a process may take of a config's budget (lang.md §7.3).
+// Sizes of values on a 64-bit machine, in bytes, rounded up. A value may be overcharged but never much undercharged:
+// the garbage collector lets the heap grow to twice the live data, and a process must not use more than twice a
+// config's budget (lang.md §7.3).
 const (
 	valueBytes = 32  // of any value beside its content: its box, its header
 	slotBytes  = 16  // of a reference in a list or tuple
@@ -22,8 +22,7 @@ const (
 	freeEntries = 8
 )
 
-// Made accounts for what the interpreter made itself: the list or tuple of a display,
-// a function.
+// Made charges for a list, tuple or function that the interpreter created itself, and returns it.
 func Made(t *starlark.Thread, v starlark.Value) (starlark.Value, error) {
 	m := MeterOf(t)
 	switch v := v.(type) {
@@ -37,7 +36,7 @@ func Made(t *starlark.Thread, v starlark.Value) (starlark.Value, error) {
 	return v, nil
 }
 
-// Fresh accounts for a container that was made for the config to have, by its own size.
+// Fresh charges for a new container by its length, and returns it.
 func Fresh(t *starlark.Thread, v starlark.Value) (starlark.Value, error) {
 	if !isContainer(v) {
 		return v, nil
@@ -49,15 +48,15 @@ func Fresh(t *starlark.Thread, v starlark.Value) (starlark.Value, error) {
 	return v, MeterOf(t).grow(n/16, n*partBytes)
 }
 
-// Frame accounts for the frame of a call of the function it stands in, of so many slots,
-// until that call ends. A frame that is not held is one within another that is.
+// Frame charges for a stack frame with the given number of slots. If held is set, the memory stays charged until the
+// current call returns; otherwise an enclosing frame covers it.
 func Frame(t *starlark.Thread, slots int64, held bool) error {
 	m := MeterOf(t)
 	if err := m.Charge(slots / 64); err != nil {
 		return err
 	}
 	if slots > wideFrame {
-		// Made and dropped in a loop, such frames come faster than a busy collector frees.
+		// Count wide frames permanently: a loop can allocate them faster than the collector frees them.
 		if err := m.Reserve(slots * slotBytes); err != nil {
 			return err
 		}
@@ -69,13 +68,13 @@ func Frame(t *starlark.Thread, slots int64, held bool) error {
 	return m.Reserve(0)
 }
 
-// Limit is how many bytes all values may take.
+// Limit returns the memory limit for all values, in bytes.
 func (m *Meter) Limit() int64 { return m.limits.MaxTotalBytes }
 
-// Room is how many bytes are left for values.
+// Room returns the remaining memory budget, in bytes.
 func (m *Meter) Room() int64 { return max(0, m.limits.MaxTotalBytes-m.bytes-m.frames) }
 
-// Reserve accounts for so many bytes that are no single value.
+// Reserve charges bytes against the total memory limit. Unlike Alloc, it does not apply the limit for a single value.
 func (m *Meter) Reserve(bytes int64) error {
 	bytes = satAdd(bytes, valueBytes)
 	if bytes > m.Room() {
@@ -85,7 +84,7 @@ func (m *Meter) Reserve(bytes int64) error {
 	return nil
 }
 
-// chargeRange takes the cost of a range, whose parts may be large.
+// chargeRange charges for a range, whose bounds may be large ints.
 func (m *Meter) chargeRange(start, stop, step starlark.Int) error {
 	if err := m.chargeBits(start, stop, step); err != nil {
 		return err
@@ -93,7 +92,7 @@ func (m *Meter) chargeRange(start, stop, step starlark.Int) error {
 	return m.Reserve(2*bigBytes + (bitLen(start)+bitLen(stop)+bitLen(step))/8)
 }
 
-// entries is what n entries take in a table of their own.
+// entries returns the size in bytes of a table with n entries.
 func entries(n int) int64 { return dictBytes + int64(max(n-freeEntries, 0))*entryBytes }
 
 // number accounts for the result of an operator.

@@ -24,9 +24,9 @@ type Meter struct {
 	unchecked int64 // units charged since ctx was last looked at
 	walked    int64 // values visited by natives
 	bytes     int64
-	frames    int64 // bytes of the large frames of the calls at work
+	frames    int64 // bytes of the large frames of active calls
 	calls     int   // nested calls
-	nested    int   // nested text forms of values that render themselves
+	nested    int   // depth of nested Renderer calls
 
 	exhausted bool
 	failure   error
@@ -37,13 +37,13 @@ type Meter struct {
 
 // Limits bound an evaluation. A zero field takes its default.
 type Limits struct {
-	Fuel          int64 // units; one unit is one step of the reference
+	Fuel          int64 // units, as defined in lang.md §7.1
 	MaxValueBytes int64 // of one value; 16 MiB, or a sixteenth of MaxTotalBytes if that is less
 	MaxTotalBytes int64 // of all values made, freed ones included
 	MaxCallDepth  int   // nested calls
 }
 
-// DefaultLimits are the limits of a run that sets none.
+// DefaultLimits returns the limits used for zero fields.
 func DefaultLimits() Limits {
 	return Limits{Fuel: 5_000_000, MaxValueBytes: 16 << 20, MaxTotalBytes: 256 << 20, MaxCallDepth: 1000}
 }
@@ -51,10 +51,10 @@ func DefaultLimits() Limits {
 const (
 	// stepsPerUnit is how many VM steps a unit of fuel grants (lang.md §7.3).
 	stepsPerUnit = 4
-	// checkEvery is the number of units after which the context is looked at.
+	// checkEvery is the number of units between checks for cancellation.
 	checkEvery = 1 << 16
-	// tickEvery is the number of visited values after which it is: a value is charged
-	// several times, for its walk and for what is made of it.
+	// tickEvery is the number of visited values between checks for cancellation. It is smaller than checkEvery because
+	// a value is charged several times.
 	tickEvery = 1 << 13
 	// maxDepth bounds every recursive walk over a value.
 	maxDepth = 10_000
@@ -83,9 +83,8 @@ func NewMeter(ctx context.Context, l Limits) *Meter {
 	return m
 }
 
-// Attach makes t run under m: what is left of the budget is t's, and the end of m's
-// context cancels t. A meter has one thread at a time; what ran on a former thread
-// stays spent. Close releases the hold on the context.
+// Attach makes t draw on m's remaining budget, and cancels t when m's context is done. A meter serves one thread at a
+// time; fuel spent by earlier threads stays spent. The caller must call Close.
 func (m *Meter) Attach(t *starlark.Thread) {
 	t.Steps = *m.steps
 	m.steps = &t.Steps
@@ -98,7 +97,7 @@ func (m *Meter) Attach(t *starlark.Thread) {
 	m.stops = append(m.stops, context.AfterFunc(m.ctx, func() { t.Cancel("interrupted") }))
 }
 
-// Close ends the watch over the context.
+// Close stops watching the context.
 func (m *Meter) Close() {
 	for _, stop := range m.stops {
 		stop()
@@ -106,7 +105,7 @@ func (m *Meter) Close() {
 	m.stops = nil
 }
 
-// MeterOf is the meter t runs under. A thread without one is a programming error.
+// MeterOf returns the meter t runs under. A thread without one is a programming error.
 func MeterOf(t *starlark.Thread) *Meter {
 	m, ok := t.Local(meterKey).(*Meter)
 	if !ok {
@@ -115,7 +114,7 @@ func MeterOf(t *starlark.Thread) *Meter {
 	return m
 }
 
-// Charge takes units of fuel, before the work they pay for.
+// Charge consumes units of fuel. Call it before doing the work.
 func (m *Meter) Charge(units int64) error {
 	if units <= 0 {
 		return nil
@@ -135,8 +134,7 @@ func (m *Meter) Charge(units int64) error {
 	return nil
 }
 
-// tick counts a value that a native visits, paid for before, and looks at the context
-// from time to time.
+// tick counts an already charged value that a native function visits, and periodically checks for cancellation.
 func (m *Meter) tick() error {
 	if m == nil {
 		return nil
@@ -147,10 +145,10 @@ func (m *Meter) tick() error {
 	return nil
 }
 
-// Context is what the evaluation ends with.
+// Context returns the evaluation's context.
 func (m *Meter) Context() context.Context { return m.ctx }
 
-// Left is the number of units that remain.
+// Left returns the number of units that remain.
 func (m *Meter) Left() int64 {
 	if *m.steps >= m.max {
 		return 0
@@ -158,15 +156,14 @@ func (m *Meter) Left() int64 {
 	return int64((m.max - *m.steps) / stepsPerUnit)
 }
 
-// Used is the number of units spent, VM steps included.
+// Used returns the number of units spent, VM steps included.
 func (m *Meter) Used() int64 { return int64(*m.steps / stepsPerUnit) }
 
 // Exhausted reports whether the fuel has run out.
 func (m *Meter) Exhausted() bool { return m.exhausted }
 
-// Cause is why the VM was stopped from outside: the error of an iterator, which the
-// VM cannot report, the end of the fuel, or the end of the context. It is nil when
-// nothing stopped it.
+// Cause returns the reason why the VM was cancelled, or nil: an iterator's error, which the VM cannot report itself,
+// exhausted fuel, or a done context.
 func (m *Meter) Cause() error {
 	switch {
 	case m.failure != nil:
@@ -178,8 +175,7 @@ func (m *Meter) Cause() error {
 	}
 }
 
-// Alloc accounts for a value, or the growth of one, whose content takes so many bytes,
-// before it is made.
+// Alloc charges for creating or growing one value by bytes. Call it before allocating.
 func (m *Meter) Alloc(bytes int64) error {
 	if err := m.Size(bytes); err != nil {
 		return err
@@ -187,7 +183,7 @@ func (m *Meter) Alloc(bytes int64) error {
 	return m.Reserve(bytes)
 }
 
-// Size refuses a value of so many bytes when it is over the limit of one value.
+// Size returns an error if bytes exceeds the limit for a single value.
 func (m *Meter) Size(bytes int64) error {
 	if bytes > m.limits.MaxValueBytes {
 		return memoryErrorf("a value would take more than %d bytes; make a smaller one", m.limits.MaxValueBytes)
@@ -215,7 +211,7 @@ func (m *Meter) fail(t *thread, err error) {
 	t.Cancel("iteration failed")
 }
 
-// call enters a call; every enter has its leave.
+// enterCall increments the call depth. It must be paired with leaveCall.
 func (m *Meter) enterCall() error {
 	if m.calls >= m.limits.MaxCallDepth {
 		return fuelErrorf("calls are nested deeper than %d; end the recursion earlier", m.limits.MaxCallDepth)
@@ -224,7 +220,7 @@ func (m *Meter) enterCall() error {
 	return nil
 }
 
-// leaveCall ends a call that was entered with so many bytes in frames.
+// leaveCall decrements the call depth and restores frames to its value at entry.
 func (m *Meter) leaveCall(frames int64) {
 	m.calls--
 	m.frames = frames
@@ -234,7 +230,7 @@ func errTooDeep() error {
 	return fuelErrorf("a value is nested deeper than %d levels; flatten it", maxDepth)
 }
 
-// out is the charge for a large result of length n (lang.md §7.1).
+// out returns the charge for a large result of length n (lang.md §7.1).
 func out(n int64) int64 {
 	if n > 1024 {
 		return n / 16

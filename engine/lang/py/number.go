@@ -25,7 +25,7 @@ func boolInt(b starlark.Bool) starlark.Int {
 	return intZero
 }
 
-// asInt is x as an int, if it is an int or a bool.
+// asInt returns x as an int, if it is an int or a bool.
 func asInt(x value) (starlark.Int, bool) {
 	switch x := x.(type) {
 	case starlark.Int:
@@ -37,7 +37,7 @@ func asInt(x value) (starlark.Int, bool) {
 	}
 }
 
-// asNumber is x as a float, if it is a number. An int beyond the floats is an error.
+// asNumber returns x as a float, if it is a number. An int beyond the floats is an error.
 func asNumber(x value) (f float64, ok bool, err error) {
 	if f, ok := x.(starlark.Float); ok {
 		return float64(f), true, nil
@@ -67,7 +67,7 @@ func bitLen(i starlark.Int) int64 {
 	return int64(i.BigInt().BitLen())
 }
 
-// chargeInt bounds the result of an operator and takes what computing it costs.
+// chargeInt limits the bit length of an operator's result and charges for computing it.
 func (m *Meter) chargeInt(length int64) error {
 	if length > maxIntBits {
 		return fuelErrorf("an integer result would exceed %d bits; compute with smaller numbers", maxIntBits)
@@ -128,7 +128,7 @@ func intBinary(m *Meter, op string, x, y starlark.Int) (v value, ok bool, err er
 	}
 }
 
-// smallInts is the operators on two 32-bit ints, whose results cost nothing.
+// smallInts is the fast path for operators on two 32-bit ints, which cost no fuel.
 func smallInts(op string, xi, yi starlark.Int) (value, bool) {
 	x, xok := xi.Int64()
 	y, yok := yi.Int64()
@@ -201,8 +201,8 @@ func intDivide(m *Meter, x, y starlark.Int) (value, error) {
 	return starlark.Float(f), nil
 }
 
-// quotient is x / y, correctly rounded: of the whole part of a quotient that has more
-// bits than a float, the last of which tells that there is a rest.
+// quotient returns x / y, correctly rounded. It computes an integer quotient with more bits than a float has, using the
+// lowest as a sticky bit for the remainder.
 func quotient(x, y *big.Int) float64 {
 	const enough = 66
 	shift := enough - (x.BitLen() - y.BitLen())
@@ -257,7 +257,7 @@ func intPower(m *Meter, x, y starlark.Int) (value, error) {
 	return starlark.MakeBigInt(new(big.Int).Exp(x.BigInt(), y.BigInt(), nil)), nil
 }
 
-// tinyPower is x ** y for a base of -1, 0 or 1 and y >= 0.
+// tinyPower returns x ** y for a base of -1, 0 or 1 and y >= 0.
 func tinyPower(x, y starlark.Int) value {
 	switch {
 	case y.Sign() == 0:
@@ -335,7 +335,7 @@ func floatBinary(m *Meter, op string, x, y float64) (v value, ok bool, err error
 	}
 }
 
-// floatDivmod is the floor of x / y and the remainder with the sign of y; y is not 0.
+// floatDivmod returns the floor of x / y and the remainder with the sign of y; y is not 0.
 func floatDivmod(x, y float64) (q, r float64) {
 	r = math.Mod(x, y)
 	q = (x - r) / y
@@ -378,13 +378,12 @@ func floatPower(m *Meter, x, y float64) (value, error) {
 
 const (
 	powerPrecision = 256
-	// powerUnits is what a fractional power costs: some hundred roots.
+	// powerUnits is the cost of a fractional power, which takes a few hundred square roots.
 	powerUnits = 256
 )
 
-// power is x ** y, correctly rounded, which math.Pow does not promise and does not
-// compute alike on every machine. Left to it are the special values, and results so far
-// beyond a float's range that they are 0 or infinite.
+// power returns x ** y, correctly rounded. math.Pow is neither correctly rounded nor identical across machines, so it
+// is used only for special values and for results that clearly overflow or underflow.
 func power(m *Meter, x, y float64) (float64, error) {
 	const beyond = 1 << 11 // in binary digits
 	digits := math.Abs(y) * math.Abs(math.Log2(math.Abs(x)))
@@ -419,8 +418,8 @@ func newPrecise(x float64) *big.Float {
 	return new(big.Float).SetPrec(powerPrecision).SetFloat64(x)
 }
 
-// fractionPower is x ** f for x > 0 and 0 < f < 1: the product of the roots that f's
-// binary digits name. Digits beyond the precision change nothing.
+// fractionPower returns x ** f for x > 0 and 0 < f < 1: the product of the roots that f's binary digits name. Digits
+// beyond the precision change nothing.
 func fractionPower(x, f float64) *big.Float {
 	result, root := newPrecise(1), newPrecise(x)
 	for range powerPrecision {

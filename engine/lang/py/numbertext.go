@@ -18,7 +18,7 @@ func intText(i starlark.Int) (string, error) {
 	return pytext.IntText(i.BigInt())
 }
 
-// parseInt reads a text as int(text, base) does. base 0 takes the prefix's.
+// parseInt parses text like Python's int(text, base). Base 0 infers the base from the prefix.
 func parseInt(t *thread, text string, base int) (starlark.Int, error) {
 	bad := func() (starlark.Int, error) {
 		return starlark.Int{}, ValueErrorf("invalid literal for int() with base %d: %s", base, shorten(quote(text, quoteText)))
@@ -63,8 +63,7 @@ func parseInt(t *thread, text string, base int) (starlark.Int, error) {
 	return n, m.number(n)
 }
 
-// trimNumber removes the whitespace around a number. In a text of ASCII the separators
-// U+001C to U+001F are none.
+// trimNumber trims the white space around a number. In an ASCII string, U+001C to U+001F do not count as white space.
 func trimNumber(text string) string {
 	if isASCII(text) {
 		return strings.Trim(text, " \t\n\v\f\r")
@@ -72,7 +71,7 @@ func trimNumber(text string) string {
 	return strings.TrimFunc(text, isSpace)
 }
 
-// intRadix is the radix of a text without sign, and the text without its prefix.
+// intRadix returns the radix of a text without sign, and the text without its prefix.
 func intRadix(s string, base int) (radix int, rest string, prefixed bool) {
 	radix = base
 	if len(s) >= 2 && s[0] == '0' {
@@ -167,7 +166,7 @@ func parseFloat(text string) (float64, error) {
 
 func isDigit(c byte) bool { return c >= '0' && c <= '9' }
 
-// floatInt is the int a float truncates to.
+// floatInt returns the int a float truncates to.
 func floatInt(f float64) (starlark.Int, error) {
 	switch {
 	case math.IsNaN(f):

@@ -6,8 +6,7 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// Binary is x op y for op of + - * / // % ** << >> & | ^. It never changes x
-// (LX-2).
+// Binary returns x op y for op of + - * / // % ** << >> & | ^. It never changes x (LX-2).
 func Binary(t *starlark.Thread, op string, x, y starlark.Value) (starlark.Value, error) {
 	if xi, ok := x.(starlark.Int); ok {
 		if yi, ok := y.(starlark.Int); ok {
@@ -44,7 +43,7 @@ func Binary(t *starlark.Thread, op string, x, y starlark.Value) (starlark.Value,
 	return nil, errOperands(op, x, y)
 }
 
-// Unary is op x for op of - + ~.
+// Unary returns op x for op of - + ~.
 func Unary(t *starlark.Thread, op string, x starlark.Value) (starlark.Value, error) {
 	v, ok := numberUnary(op, x)
 	if !ok {
@@ -53,7 +52,7 @@ func Unary(t *starlark.Thread, op string, x starlark.Value) (starlark.Value, err
 	return counted(MeterOf(t), v, nil)
 }
 
-// counted is the result of an operator on numbers, accounted for.
+// counted charges for the result of a numeric operator and returns it.
 func counted(m *Meter, v value, err error) (value, error) {
 	if err != nil {
 		return nil, err
@@ -181,7 +180,7 @@ func multiply(t *thread, x, y value) (value, error) {
 	return nil, errOperands("*", x, y)
 }
 
-// repeat is x * y for a sequence x; ok is false when x is none.
+// repeat returns x * y for a sequence x. ok is false if x is not a sequence.
 func repeat(t *thread, x, y value) (v value, ok bool, err error) {
 	switch x.(type) {
 	case starlark.String, *starlark.List, starlark.Tuple:
@@ -232,7 +231,7 @@ func repeatElems(m *Meter, x starlark.Indexable, n int64) ([]value, error) {
 	return elems, nil
 }
 
-// combine is | & - ^ on dicts, sets and what compares like sets.
+// combine implements | & - ^ for dicts, sets and set-like views.
 func combine(t *thread, op string, x, y value) (v value, ok bool, err error) {
 	if op == "|" {
 		if xd, ok := x.(*starlark.Dict); ok {
@@ -262,8 +261,7 @@ func combine(t *thread, op string, x, y value) (v value, ok bool, err error) {
 	return set, true, nil
 }
 
-// combineSets is x op y of two iterables. A view takes any other one beside it, where a
-// set needs a set.
+// combineSets returns x op y as a set. A dict view can be combined with any iterable, whereas a set requires a set.
 func combineSets(t *thread, op string, x, y value) (*starlark.Set, error) {
 	m := MeterOf(t)
 	total := int64(0)

@@ -33,7 +33,7 @@ func percent(t *thread, format string, x value) (string, error) {
 	return p.b.String(), nil
 }
 
-// isMapping says which single argument may stay unused.
+// isMapping reports whether % treats x as a mapping, which it is not an error to leave unused.
 func isMapping(x value) bool {
 	switch x.(type) {
 	case *starlark.Dict, *starlark.List, *Range, Bytes:
@@ -95,7 +95,7 @@ func (p *percentFormat) run() error {
 	}
 }
 
-// conversion is what follows one "%".
+// conversion parses and applies the specifier after one "%".
 func (p *percentFormat) conversion() error {
 	if strings.HasPrefix(p.rest, "%") {
 		p.b.WriteByte('%')
@@ -232,8 +232,8 @@ func (p *percentFormat) argument() (value, error) {
 	return p.args[p.next-1], nil
 }
 
-// text is the text form of an argument. The walk over x has paid for one of each; what a
-// key names may be asked for again and again.
+// text converts an argument to a string. Positional arguments were charged up front; a keyed one can be used repeatedly
+// and is charged each time.
 func (p *percentFormat) text(arg value, kind byte, keyed bool) (string, error) {
 	if keyed {
 		return convert(p.t, arg, kind)

@@ -99,13 +99,13 @@ func (r *Range) same(o *Range) bool {
 	return r.n == 0 || isSame(r.start, o.start) && (r.n == 1 || isSame(r.step, o.step))
 }
 
-// chargeFind takes the cost of looking for x.
+// chargeFind charges for searching for x.
 func (r *Range) chargeFind(m *Meter, x value) error {
 	i, _ := asInt(x)
 	return m.chargeBits(i, r.start, r.step)
 }
 
-// find is the place of x in the range.
+// find returns the index of x in the range.
 func (r *Range) find(x value) (value, bool) {
 	i, ok := asInt(x)
 	if f, isFloat := x.(starlark.Float); isFloat {
@@ -166,7 +166,7 @@ func rangeIndex(t *thread, recv value, args tuple, kwargs kwargsT) (value, error
 	return place, nil
 }
 
-// slice is the range of every by-th element from lo until hi.
+// slice returns the range of every by-th element from lo until hi.
 func (r *Range) slice(lo, hi int64, by starlark.Int) *Range {
 	at := func(i int64) starlark.Int { return r.start.Add(r.step.Mul(starlark.MakeInt64(i))) }
 	return newRange(at(lo), at(hi), r.step.Mul(by))

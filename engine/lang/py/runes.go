@@ -8,10 +8,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/pytext"
 )
 
-// decode is the first code point of s and its length in bytes.
+// decode returns the first code point of s and its length in bytes.
 func decode(s string) (rune, int) { return pytext.DecodeRune(s) }
 
-// decodeLast is the last code point of s and its length in bytes.
+// decodeLast returns the last code point of s and its length in bytes.
 func decodeLast(s string) (rune, int) {
 	if n := len(s); n >= 3 && pytext.IsSurrogate(s[n-3:]) {
 		return 0xD000 | rune(s[n-2]&0x3F)<<6 | rune(s[n-1]&0x3F), 3
@@ -49,8 +49,8 @@ type textIndex struct {
 	ascii bool
 }
 
-// index is the index of s. That of the last long text is kept, so that a loop over
-// its positions stays linear.
+// index returns the code point index of s. It caches that of the last long string, so that a loop over its positions
+// takes linear time.
 func (m *Meter) index(s string) (textIndex, error) {
 	if len(s) <= markEvery {
 		return indexText(s), nil
@@ -80,7 +80,7 @@ func indexText(s string) textIndex {
 	return x
 }
 
-// offset is the byte offset of code point i, 0 <= i <= n.
+// offset returns the byte offset of code point i, 0 <= i <= n.
 func (x textIndex) offset(i int) int {
 	if x.ascii {
 		return i
@@ -96,14 +96,14 @@ func (x textIndex) offset(i int) int {
 	return at
 }
 
-// at is the code point i as a text.
+// at returns the code point i as a text.
 func (x textIndex) at(i int) string {
 	from := x.offset(i)
 	_, size := decode(x.s[from:])
 	return x.s[from : from+size]
 }
 
-// slice is the text of code points lo up to hi.
+// slice returns the text of code points lo up to hi.
 func (x textIndex) slice(lo, hi int) string {
 	if lo >= hi {
 		return ""
@@ -111,7 +111,7 @@ func (x textIndex) slice(lo, hi int) string {
 	return x.s[x.offset(lo):x.offset(hi)]
 }
 
-// count is the number of code points of s.
+// countRunes returns the number of code points in s.
 func countRunes(s string) int {
 	n := utf8.RuneCountInString(s)
 	if strings.IndexByte(s, 0xED) < 0 || utf8.ValidString(s) {
@@ -120,7 +120,7 @@ func countRunes(s string) int {
 	return indexText(s).n
 }
 
-// runesOf is s as code points.
+// runesOf returns s as code points.
 func runesOf(s string) []rune {
 	runes := make([]rune, 0, len(s))
 	for len(s) > 0 {
@@ -131,7 +131,7 @@ func runesOf(s string) []rune {
 	return runes
 }
 
-// encodeUTF8 is the bytes of s, which a lone surrogate has not.
+// encodeUTF8 returns the bytes of s. It fails if s contains a lone surrogate.
 func encodeUTF8(s string) ([]byte, error) {
 	if !utf8.ValidString(s) {
 		return nil, &Error{Name: "UnicodeEncodeError", Message: "the text holds a lone surrogate, which UTF-8 cannot encode"}

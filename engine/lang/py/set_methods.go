@@ -50,7 +50,7 @@ func setCopyMethod(t *thread, recv value, args tuple, kwargs kwargsT) (value, er
 	return copySet(MeterOf(t), recv.(*starlark.Set))
 }
 
-// collectSet is the set of the elements of any iterable; a set is not copied.
+// collectSet returns the set of the elements of any iterable; a set is not copied.
 func collectSet(t *thread, x value) (*starlark.Set, error) {
 	if s, ok := setOf(x); ok {
 		return s, nil
@@ -78,7 +78,7 @@ func collectSet(t *thread, x value) (*starlark.Set, error) {
 	}
 }
 
-// combineAll is recv op each argument in turn, as a new set.
+// combineAll returns recv op each argument in turn, as a new set.
 func combineAll(t *thread, name, op string, most int, recv value, args tuple, kwargs kwargsT) (*starlark.Set, error) {
 	if len(kwargs) > 0 {
 		return nil, TypeErrorf("%s() takes no keyword arguments", name)

@@ -78,7 +78,7 @@ func (s *Slice) span(n int64) (span, error) {
 	return sp, nil
 }
 
-// sliceIndex is a part of a slice; one beyond an int64 counts as its end.
+// sliceIndex converts a slice bound, clamping it to the range of an int64.
 func sliceIndex(x value) (int64, error) {
 	i, ok := asInt(x)
 	if !ok {

@@ -59,8 +59,7 @@ func capitalize(s string) string {
 	return titleRune(s[:n]) + strings.TrimPrefix(all, first)
 }
 
-// title is the title case of what follows an uncased character, and lower case of
-// what follows a cased one.
+// title title-cases each character that follows an uncased one, and lowercases the others.
 func title(s string) string {
 	return mapRuns(s, func(c string, afterCased bool) (string, bool) {
 		if afterCased {
@@ -84,8 +83,7 @@ func swapcase(s string) string {
 	})
 }
 
-// mapRuns maps character by character; where pick asks for it, a character is taken
-// from its lower case in its place.
+// mapRuns maps s character by character. If pick returns lowered, the character is lowercased in context instead.
 func mapRuns(s string, pick func(c string, afterCased bool) (mapped string, lowered bool)) string {
 	var b strings.Builder
 	cased := false
@@ -103,8 +101,7 @@ func mapRuns(s string, pick func(c string, afterCased bool) (mapped string, lowe
 	return b.String()
 }
 
-// lowerAt is the lower case of the character at at; a capital sigma at the end of a
-// word has a form of its own.
+// lowerAt returns the lower case of the character at at; a capital sigma at the end of a word has a form of its own.
 func lowerAt(s string, at, n int, r rune) string {
 	if r != 'Σ' {
 		return lower(s[at : at+n])

@@ -94,8 +94,8 @@ var ideographNumbers = &unicode.RangeTable{
 	},
 }
 
-// Characters that are no name start, or no name part, because their compatibility
-// form is none (Unicode's XID properties).
+// Characters that cannot start or continue an identifier because their compatibility form cannot (Unicode's XID
+// properties).
 var (
 	notNamePart = &unicode.RangeTable{R16: []unicode.Range16{
 		{0x037A, 0x037A, 1}, {0x2E2F, 0x2E2F, 1}, {0x309B, 0x309C, 1}, {0xFC5E, 0xFC63, 1},

@@ -241,7 +241,7 @@ func strReplace(t *thread, recv value, args tuple, kwargs kwargsT) (value, error
 	return starlark.String(strings.Replace(s, before, after, int(hits))), nil
 }
 
-// interleave puts between before every code point, and at the end, so many times.
+// interleave inserts between before each code point and at the end, making at most times insertions.
 func interleave(s, between string, times int) string {
 	var b strings.Builder
 	for ; times > 0; times-- {
@@ -257,7 +257,7 @@ func interleave(s, between string, times int) string {
 	return b.String()
 }
 
-// countText counts what does not overlap; the empty text occurs at every position.
+// countText counts non-overlapping occurrences. The empty string occurs at every position.
 func countText(s, part string) int {
 	if part == "" {
 		return countRunes(s) + 1

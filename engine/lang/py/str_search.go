@@ -6,8 +6,8 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// cut is the part of s a search with start and end looks at, and the place where it
-// begins. ok is false when start lies behind the text's end.
+// cut returns the part of s between start and end, and its offset in code points. ok is false if start is past end or
+// past the end of s.
 func cut(t *thread, s string, start, end value) (part string, from int64, ok bool, err error) {
 	index, err := MeterOf(t).index(s)
 	if err != nil {
@@ -267,7 +267,7 @@ func strSplitlines(t *thread, recv value, args tuple, kwargs kwargsT) (value, er
 	return textList(parts), nil
 }
 
-// countLines is how many lines there are, or more: "\r\n" counts for two.
+// countLines returns an upper bound of the number of lines; "\r\n" counts twice.
 func countLines(s string) int {
 	n := 1
 	for i := range len(s) {

@@ -6,8 +6,8 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// strMaketrans is str.maketrans: the table that translate takes, from a dict or from two
-// texts of one length and a third of what is left out.
+// strMaketrans implements str.maketrans. It builds a table from a dict, or from two strings of equal length and an
+// optional third of characters to delete.
 func strMaketrans(t *thread, args tuple, kwargs kwargsT) (value, error) {
 	bound, err := BindArgs("str.maketrans", []string{"x", "y?", "z?", "/"}, args, kwargs)
 	if err != nil {
@@ -99,7 +99,7 @@ func strTranslate(t *thread, recv value, args tuple, kwargs kwargsT) (value, err
 	return starlark.String(b), nil
 }
 
-// translated is what the table has for a code point; nil when it has nothing.
+// translated returns the table's replacement for r, or nil if there is none.
 func translated(t *thread, table value, r rune) (*string, error) {
 	v, err := entryFor(t, table, starlark.MakeInt(int(r)))
 	if v == nil || err != nil {
@@ -124,7 +124,7 @@ func translated(t *thread, table value, r rune) (*string, error) {
 	return &text, nil
 }
 
-// entryFor is table[key], nil when the table has no such key or index.
+// entryFor returns table[key], nil when the table has no such key or index.
 func entryFor(t *thread, table, key value) (value, error) {
 	if d, ok := table.(*starlark.Dict); ok {
 		v, _, err := dictGet(MeterOf(t), d, key)

@@ -11,8 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// suggesting adds a hint to an error: the name in names that is nearest to the one that
-// was given. An error that has a hint keeps it.
+// suggesting adds a "did you mean" hint to err, unless it has a hint.
 func suggesting(err error, given string, names []string) error {
 	if python, ok := errors.AsType[*Error](err); ok && python.Hint == "" {
 		python.Hint = model.DidYouMean(given, names)
@@ -31,7 +30,7 @@ func errNoKey(t *thread, d *starlark.Dict, key value) error {
 	return err
 }
 
-// maxKeys bounds the dicts whose keys are looked through for a hint.
+// maxKeys is the size of the largest dict that is searched for a hint.
 const maxKeys = 10_000
 
 // textKeys lists the keys of a dict that are texts.
@@ -48,12 +47,12 @@ func textKeys(d *starlark.Dict) []string {
 	return names
 }
 
-// publicNames lists what a config can read of a value.
+// publicNames returns the attributes of x that a config can read.
 func publicNames(x value) []string {
 	return slices.DeleteFunc(attrNames(x), func(name string) bool { return strings.HasPrefix(name, "_") })
 }
 
-// attrNames lists what a value has, in a list of its own.
+// attrNames returns all attribute names of x in a new slice.
 func attrNames(x value) []string {
 	if methods := methodsOf(x); methods != nil {
 		return slices.Collect(maps.Keys(methods))

@@ -31,8 +31,8 @@ func makeSum(t *thread, args tuple, kwargs kwargsT) (value, error) {
 	return s.result(), nil
 }
 
-// summation adds ints of a machine word, then, once the sum is a float, floats with a
-// running compensation, and from the first other value on as the operator does.
+// summation adds in up to three modes: machine-word ints, then compensated floats once the sum is a float, and the
+// generic + operator from the first other value on.
 type summation struct {
 	t      *thread
 	mode   sumMode

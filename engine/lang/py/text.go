@@ -10,7 +10,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Str is str(x): a text as it is, anything else its repr (lang.md §5.5).
+// Str returns str(x): a text as it is, anything else its repr (lang.md §5.5).
 func Str(t *starlark.Thread, x starlark.Value) (string, error) {
 	if s, ok := x.(starlark.String); ok {
 		return string(s), nil
@@ -18,8 +18,8 @@ func Str(t *starlark.Thread, x starlark.Value) (string, error) {
 	return Repr(t, x)
 }
 
-// Repr is the text form of x. It is the same in every run: sets are in order, and a
-// value whose text would show an address is refused.
+// Repr returns the text form of x. It is the same in every run: sets are in order, and a value whose text would show an
+// address is refused.
 func Repr(t *starlark.Thread, x starlark.Value) (string, error) {
 	m := MeterOf(t)
 	if i, ok := x.(starlark.Int); ok {
@@ -35,7 +35,7 @@ func Repr(t *starlark.Thread, x starlark.Value) (string, error) {
 	return reprOf(t, m, x)
 }
 
-// reprOf is Repr of what is paid for.
+// reprOf is like Repr for a value whose traversal is already charged.
 func reprOf(t *thread, m *Meter, x value) (string, error) {
 	w := textWriter{t: t, m: m}
 	if err := w.repr(x, 0); err != nil {
@@ -206,8 +206,7 @@ type renderedElement struct {
 	v    value
 }
 
-// renderElements is the elements of a set in ascending order of their repr, the one
-// order a set has (lang.md §5.7).
+// renderElements returns the elements of a set sorted by repr, which defines the order of a set (lang.md §5.7).
 func renderElements(t *thread, m *Meter, s *starlark.Set, depth int) ([]renderedElement, error) {
 	rendered := make([]renderedElement, 0, s.Len())
 	var total int64
@@ -234,7 +233,7 @@ func renderElements(t *thread, m *Meter, s *starlark.Set, depth int) ([]rendered
 	return rendered, nil
 }
 
-// sortedElements is the elements of a set in order, charged.
+// sortedElements charges for and returns the elements of a set in order.
 func sortedElements(t *thread, s *starlark.Set) ([]value, error) {
 	m := MeterOf(t)
 	if err := m.Charge(m.deep(s)); err != nil {
@@ -260,7 +259,7 @@ func sortedElements(t *thread, s *starlark.Set) ([]value, error) {
 	return elems, nil
 }
 
-// ASCII is the repr with every character outside ASCII escaped.
+// asciiText escapes every non-ASCII character of a repr.
 func asciiText(m *Meter, text string) (string, error) {
 	if isASCII(text) {
 		return text, nil
@@ -287,7 +286,7 @@ const (
 	quoteBytes
 )
 
-// quote is the literal of a text, or of bytes without their prefix.
+// quote returns the literal of a text, or of bytes without their prefix.
 func quote(s string, mode quoteMode) string {
 	var b strings.Builder
 	quoteTo(&b, s, mode)
@@ -336,8 +335,7 @@ func quoteTo(b *strings.Builder, s string, mode quoteMode) {
 // longText is the length from which a text is measured before it is written out.
 const longText = 1 << 16
 
-// quotedLen is how long a text will be when it is quoted, about; that of a short one is
-// not worth a look.
+// quotedLen estimates the length of s when quoted. Short strings are not scanned.
 func quotedLen(s string) int64 {
 	n := int64(len(s))
 	if n < longText {
@@ -371,8 +369,8 @@ func shorten(text string) string {
 	return indexText(text).slice(0, shownLength) + "..."
 }
 
-// Show is how a message shows a value: the repr of plain data, cut at 200
-// characters, else a form without an address.
+// Show formats a value for a message: the repr of plain data, cut at 200 characters, or a placeholder without an
+// address.
 func Show(t *starlark.Thread, x starlark.Value) string {
 	switch x := x.(type) {
 	case *starlark.Function:

@@ -145,7 +145,7 @@ func makeSet(t *thread, args tuple, kwargs kwargsT) (value, error) {
 	return freshSet(t, x)
 }
 
-// freshSet is the set of the elements of x, which no one else holds.
+// freshSet returns a new set of the elements of x.
 func freshSet(t *thread, x value) (*starlark.Set, error) {
 	if s, ok := setOf(x); ok {
 		return copySet(MeterOf(t), s)
@@ -176,7 +176,7 @@ func makeDict(t *thread, args tuple, kwargs kwargsT) (value, error) {
 	return d, fillDict(t, d, args, kwargs)
 }
 
-// Join is the parts of an f-string, all texts, as one.
+// Join concatenates the parts of an f-string, which must be strings.
 func Join(t *starlark.Thread, parts starlark.Indexable) (string, error) {
 	total := int64(0)
 	for i := range parts.Len() {

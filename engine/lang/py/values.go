@@ -18,12 +18,12 @@ type Native struct {
 
 type nativeFunc = func(t *starlark.Thread, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error)
 
-// costMode says what a call of a native costs beforehand (lang.md §7.1).
+// costMode selects what is charged before a native function is called (lang.md §7.1).
 type costMode uint8
 
 const (
-	costFull   costMode = iota // deep of every argument and of the receiver
-	costArgs                   // deep of every argument
+	costFull   costMode = iota // a traversal of every argument and of the receiver
+	costArgs                   // a traversal of every argument
 	costShared                 // one per argument
 )
 
@@ -67,8 +67,7 @@ func (b *boundMethod) CallInternal(t *thread, args tuple, kwargs kwargsT) (value
 	return b.fn(t, b.recv, args, kwargs)
 }
 
-// BoundFunction is a function of the language as the method of a value: Self comes
-// before the arguments of a call.
+// BoundFunction is a config-defined function bound as a method. Self is passed as its first argument.
 type BoundFunction struct {
 	Func *starlark.Function
 	Self starlark.Value
@@ -109,8 +108,7 @@ func (y *Type) CallInternal(t *starlark.Thread, args starlark.Tuple, kwargs []st
 	return y.make(t, args, kwargs)
 }
 
-// Alias is what list[str] and str | None give: a type expression, good for nothing
-// but to be named in an error.
+// Alias is a type expression such as list[str] or str | None. It is only used in error messages.
 type Alias struct{ text string }
 
 // maxAlias bounds the text of a type expression; no parameter has use for a longer one.
@@ -181,7 +179,7 @@ func (f *FrozenSet) Type() string         { return "frozenset" }
 func (f *FrozenSet) Freeze()              {}
 func (f *FrozenSet) Truth() starlark.Bool { return f.set.Len() > 0 }
 
-// Len is the number of elements.
+// Len returns the number of elements.
 func (f *FrozenSet) Len() int { return f.set.Len() }
 
 // Hash agrees with equality by content, whatever the order of insertion.
@@ -197,7 +195,7 @@ func (f *FrozenSet) Hash() (uint32, error) {
 	return h, nil
 }
 
-// CompareSameType lets the hash table of a dict compare keys, which deep has paid for.
+// CompareSameType lets a dict's hash table compare keys. chargeKey has already charged for it.
 func (f *FrozenSet) CompareSameType(op syntax.Token, y starlark.Value, _ int) (bool, error) {
 	eq, err := sameSet(nil, f.set, y.(*FrozenSet).set)
 	if err != nil {
@@ -213,7 +211,7 @@ func (f *FrozenSet) CompareSameType(op syntax.Token, y starlark.Value, _ int) (b
 	}
 }
 
-// setOf is the table of a set or frozenset.
+// setOf returns the table of a set or frozenset.
 func setOf(x value) (*starlark.Set, bool) {
 	switch x := x.(type) {
 	case *starlark.Set:

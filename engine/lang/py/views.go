@@ -6,7 +6,7 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// View is what dict.keys(), values() and items() give: a window on the dict.
+// View is a live view of a dict, as returned by keys(), values() and items().
 type View struct {
 	d    *starlark.Dict
 	kind viewKind
@@ -27,7 +27,7 @@ func (v *View) Type() string {
 func (v *View) Freeze()              {}
 func (v *View) Truth() starlark.Bool { return v.d.Len() > 0 }
 
-// Hash is that of values alone, which are equal by identity.
+// Hash succeeds only for a values view, which compares by identity.
 func (v *View) Hash() (uint32, error) {
 	if v.kind == viewValues {
 		return hashText("dict_values"), nil
@@ -35,7 +35,7 @@ func (v *View) Hash() (uint32, error) {
 	return 0, fmt.Errorf("unhashable type: '%s'", v.Type())
 }
 
-// Len is the number of entries.
+// Len returns the number of entries.
 func (v *View) Len() int { return v.d.Len() }
 
 func (v *View) pick(k, e value) value {
@@ -169,7 +169,7 @@ func sizeOf(x value) int {
 	return 0
 }
 
-// setOperation is x op y as a new set.
+// setOperation returns x op y as a new set.
 func setOperation(m *Meter, op string, x, y *starlark.Set) (*starlark.Set, error) {
 	if err := m.Reserve(dictBytes); err != nil {
 		return nil, err
