@@ -157,7 +157,7 @@ func (p *parser) parenthesisedItems() []WithItem {
 	}); first != nil {
 		reached := p.i
 		*p = saved
-		// The expression reading must succeed, or the error that lies further on counts.
+		// Try again as an expression. If that fails too, report the error of the attempt that got further.
 		second := p.attempt(func() { p.expression() })
 		if second != nil && p.i <= reached {
 			panic(first)
@@ -168,7 +168,7 @@ func (p *parser) parenthesisedItems() []WithItem {
 	return items
 }
 
-// matching is the index of the bracket that closes the next one, or the last index.
+// matching returns the index of the bracket that closes the next one, or the last index.
 func (p *parser) matching() int {
 	depth := 0
 	for i := p.i; i < len(p.toks)-2; i++ {

@@ -84,10 +84,10 @@ func (p *parser) tupleOf(item func() Expr) Expr {
 	return &Tuple{Pos: start, Elts: elts}
 }
 
-// starExpressions is the right side of an assignment, of return, of "in".
+// starExpressions parses the right side of an assignment, a return or a for's "in".
 func (p *parser) starExpressions() Expr { return p.tupleOf(p.starExpression) }
 
-// yieldOrStar is a value where a bare yield may stand.
+// yieldOrStar parses a value in a position that allows a bare yield.
 func (p *parser) yieldOrStar() Expr {
 	if p.at("yield") {
 		return p.yield()
@@ -294,7 +294,7 @@ func (p *parser) primary() Expr {
 	}
 }
 
-// open1 and close1 consume a bracket and keep the level.
+// open1 and close1 consume a bracket and track the nesting level.
 func (p *parser) open1() token {
 	p.level++
 	return p.next()

@@ -12,7 +12,7 @@ func isNameRune(c rune, first bool) bool {
 	if !idContinue(c) || first && !idStart(c) {
 		return false
 	}
-	// The X of XID: what normalisation makes of the rune must still be such a text.
+	// XID also requires that the rune's NFKC form is valid in an identifier.
 	for i, r := range norm.NFKC.String(string(c)) {
 		if !idContinue(r) || first && i == 0 && !idStart(r) {
 			return false

@@ -101,7 +101,7 @@ type mark struct {
 	pos Pos
 }
 
-// runesPerToken is how long the tokens of configs are, about, the space between included.
+// runesPerToken is the typical length of a token, including white space.
 const runesPerToken = 4
 
 func newLexer(src []rune) *lexer {
@@ -191,7 +191,7 @@ func (l *lexer) newline() {
 	l.startLine()
 }
 
-// lineEnd is where the statement of this line ends: here, or where a comment begins.
+// lineEnd returns where the statement of this line ends: here, or where a comment begins.
 func (l *lexer) lineEnd() mark {
 	if l.comment.pos.Line == l.line {
 		return l.comment
@@ -347,8 +347,8 @@ var keywords = func() map[string]bool {
 	return set
 }()
 
-// operators, longest first for each first rune. "<>" and "!" are there to be refused
-// as a whole.
+// operators lists the operators by first rune, longest first. "<>" and "!" are included so that they are rejected as
+// one token.
 var operators = func() map[rune][]string {
 	byFirst := make(map[rune][]string)
 	for op := range strings.FieldsSeq(`**= //= >>= <<= ... ** // >> << <> <= >= == != -> += -= *= /=

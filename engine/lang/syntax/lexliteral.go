@@ -199,8 +199,8 @@ type fstring struct {
 	split  bool // a field has been read
 }
 
-// fail is fail for the text of f. Behind a replacement field it yields: what is wrong
-// with the field counts first.
+// fail reports a lexical error in the text of f. After a replacement field, a syntax error in that field takes
+// precedence.
 func (f *fstring) fail(at Pos, format string, args ...any) {
 	if f.split {
 		yielding(at, format, args...)

@@ -10,11 +10,11 @@ import (
 // maxDecimalDigits is Python's limit for decimal integers; reading one is quadratic.
 const maxDecimalDigits = 4300
 
-// maxLiteralBits is the limit of the results of operators (lang.md §5.4); a larger literal
-// would make every operation on it slow that costs nothing.
+// maxLiteralBits equals the limit on operator results (lang.md §5.4). A larger literal would slow down operations that
+// are not charged.
 const maxLiteralBits = 65536
 
-// number is the value of a tNumber: *big.Int, float64 or Imaginary.
+// number returns the value of a tNumber: *big.Int, float64 or Imaginary.
 func (p *parser) number(t token) any {
 	text := strings.ToLower(strings.ReplaceAll(string(p.src[t.start:t.end]), "_", ""))
 	if len(text) > 1 && text[0] == '0' && strings.ContainsRune("xob", rune(text[1])) {
@@ -45,8 +45,7 @@ func parseFloat(text string) float64 {
 	return f
 }
 
-// stringValue is the value of a tString that is not an f-string. For bytes each byte
-// is one byte of the result.
+// stringValue returns the value of a tString that is not an f-string. For bytes each byte is one byte of the result.
 func (p *parser) stringValue(t token) string {
 	src := p.src[t.start:t.end]
 	i := 0
@@ -65,8 +64,8 @@ func (p *parser) stringValue(t token) string {
 // escapes says how a literal's backslashes are read.
 type escapes struct{ raw, bytes bool }
 
-// decode is the text of a literal's body. A lone surrogate, which only an escape can
-// give, becomes the three bytes that UTF-8 would use for it (WTF-8).
+// decode returns the text of a literal's body. A lone surrogate, which only an escape can give, becomes the three bytes
+// that UTF-8 would use for it (WTF-8).
 func (p *parser) decode(t token, body []rune, how escapes) string {
 	var out strings.Builder
 	for i := 0; i < len(body); {

@@ -44,9 +44,8 @@ func Parse(filename, text string) (m *Module, err error) {
 	case syntactic != nil && (lexical == nil || syntactic.indentation || lexical.yields && !p.is(tEOF)):
 		panic(syntactic)
 	case lexical != nil:
-		// As in Python, a text that has no tokens is refused as such wherever the
-		// grammar fails, except for a misplaced indentation before and for the few
-		// lexical errors that yield.
+		// As in Python, a lexical error takes precedence over a grammar error anywhere, unless that is an earlier
+		// indentation error or the lexical error has yields set.
 		panic(lexical)
 	}
 	return m, nil
@@ -58,30 +57,29 @@ const (
 	// maxDepth is how many nodes an expression may be deep, and how many branches
 	// an if may have.
 	maxDepth = 1000
-	// maxParts is how many links a comparison, clauses a comprehension and managers a
-	// with may have. Each part is compiled within the one before it, so that the cost
-	// of a statement grows with their square.
+	// maxParts limits the links of a comparison, the clauses of a comprehension and the managers of a with. Each part
+	// is compiled inside the previous one, so the cost is quadratic.
 	maxParts = 1000
 )
 
-// bounded refuses the part that is one too many.
+// bounded fails if parts exceeds maxParts.
 func (p *parser) bounded(parts int, of string) {
 	if parts > maxParts {
 		p.fail(p.here(), "too many parts in one %s (the limit is %d)", of, maxParts)
 	}
 }
 
-// failure travels by panic from where a syntax error is found to Parse.
+// failure is a syntax error. It is raised by panic and recovered in Parse.
 type failure struct {
 	pos Pos
 	msg string
 	raw bool // no "syntax error" lead-in
 
 	indentation bool
-	yields      bool // a lexical error that counts only if the grammar holds up to it
+	yields      bool // a lexical error that an earlier grammar error overrides
 }
 
-// yielding is fail for a lexical error that yields to an earlier one of the grammar.
+// yielding is like fail for a lexical error that an earlier grammar error overrides.
 func yielding(at Pos, format string, args ...any) {
 	panic(&failure{pos: at, msg: fmt.Sprintf(format, args...), yields: true})
 }
@@ -115,7 +113,7 @@ func (m *Module) located(filename string, f *failure) *model.Error {
 	return err
 }
 
-// Line is the text of a 1-based line, "" when there is none.
+// Line returns the text of a 1-based line, "" when there is none.
 func (m *Module) Line(n int) string {
 	if n < 1 || n > len(m.Lines) {
 		return ""
@@ -153,10 +151,9 @@ type parser struct {
 	depth  int
 	height int
 	level  int // open brackets
-	// The operand and the condition or element that were read last, as token
-	// indexes, to explain what follows them.
+	// Token ranges of the last operand and of the last condition or element, used to improve error messages.
 	operand, condition struct{ start, end int }
-	probing            bool // inside an explanation
+	probing            bool // parsing speculatively to improve an error message
 }
 
 func (p *parser) tok() token          { return p.toks[p.i] }
@@ -207,7 +204,7 @@ func (p *parser) enter() {
 
 func (p *parser) leave() { p.depth-- }
 
-// grown records the height of a node that was put above nodes of height below.
+// grown records the height of a new node whose tallest child has height below.
 func (p *parser) grown(at Pos, below int) {
 	if p.height = below + 1; p.height > maxDepth {
 		tooDeep(at)
@@ -218,7 +215,7 @@ func tooDeep(at Pos) {
 	panic(&failure{pos: at, msg: "expression nested too deeply", raw: true})
 }
 
-// fail is fail, unless a bracket that was never closed explains the error better.
+// fail raises a syntax error, or reports an unclosed bracket if that is the likelier cause.
 func (p *parser) fail(at Pos, format string, args ...any) {
 	if n := len(p.brackets); n > 0 {
 		if open := p.brackets[n-1]; p.is(tEOF) || p.here().Line > open.pos.Line {
@@ -297,7 +294,7 @@ func (p *parser) missingComma() bool {
 	reached := p.i
 	*p = saved
 	if second != nil {
-		// What follows the beginning of an expression may be wrong in its own way.
+		// The second expression may have an error of its own, so try only its start.
 		p.probing = true
 		second = p.attempt(p.prefixed)
 		reached = p.i
@@ -312,7 +309,7 @@ func (p *parser) missingComma() bool {
 	return true
 }
 
-// prefixed parses the least that begins an expression.
+// prefixed parses the shortest start of an expression: prefix operators and an atom or lambda.
 func (p *parser) prefixed() {
 	for p.accept("not") || p.accept("-") || p.accept("+") || p.accept("~") || p.accept("await") {
 	}
@@ -323,7 +320,7 @@ func (p *parser) prefixed() {
 	p.atom()
 }
 
-// shown is a token's source, shortened.
+// shown returns a token's source, shortened.
 func (p *parser) shown(t token) string {
 	const most = 40
 	src := p.src[t.start:t.end]
@@ -333,7 +330,7 @@ func (p *parser) shown(t token) string {
 	return string(src)
 }
 
-// lastChar is the place of the last character that was read.
+// lastChar returns the place of the last character that was read.
 func (p *parser) lastChar() Pos {
 	t := p.toks[p.i-1]
 	at := t.pos()

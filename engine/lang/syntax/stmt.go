@@ -139,8 +139,8 @@ func (p *parser) annotated(at Pos, target Expr) Stmt {
 	return s
 }
 
-// refuseAnnotated refuses a target that cannot have an annotation. Without one behind
-// the colon, as in a misspelt "def f():", it is the colon that is out of place.
+// refuseAnnotated rejects a target that cannot be annotated. If no annotation follows the colon, as in a misspelt "def
+// f():", it reports the colon instead.
 func (p *parser) refuseAnnotated(at Pos, target Expr) {
 	saved := *p
 	p.i++
@@ -167,7 +167,7 @@ func (p *parser) augAssign(at Pos, target Expr, op token) Stmt {
 	return &AugAssign{Pos: at, Target: target, Op: augmented(op.text), OpPos: op.pos(), Value: p.yieldOrStar()}
 }
 
-// augmented is the binary operator of an augmented assignment's, "" for others.
+// augmented returns the binary operator of an augmented assignment operator, or "".
 func augmented(op string) string {
 	switch op {
 	case "+=", "-=", "*=", "/=", "//=", "%=", "**=", "<<=", ">>=", "&=", "|=", "^=", "@=":

@@ -13,8 +13,8 @@ func Inspect(n Node, visit func(Node) bool) {
 	}
 }
 
-// Children are the nodes directly below n in source order. Parts that are no nodes
-// themselves (keywords, parameters, clauses of a comprehension) yield their own.
+// Children yields the direct children of n in source order. Keywords, parameters and comprehension clauses are not
+// nodes, so their children are yielded instead.
 func Children(n Node) iter.Seq[Node] {
 	return func(yield func(Node) bool) {
 		w := &walker{yield: yield}
