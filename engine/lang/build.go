@@ -8,7 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// build turns what was declared into the document, its graph and its hashes.
+// build turns the config's declarations into the IR document, its graph and its hashes.
 func (ev *evaluation) build() (*Result, error) {
 	resources := ev.registry.sorted()
 	doc, pins, err := ev.document(resources)
@@ -42,7 +42,7 @@ func (ev *evaluation) build() (*Result, error) {
 	return &Result{Compilation: c, Graph: g}, nil
 }
 
-// origins are where resources are declared.
+// origins returns the declaration position of each resource.
 func (ev *evaluation) origins(resources []*resource) []model.Place {
 	places := make([]model.Place, len(resources))
 	for i, res := range resources {
@@ -64,7 +64,7 @@ func (ev *evaluation) document(resources []*resource) (*ir.Document, map[string]
 			pins[provider] = version
 		}
 		deps := res.dependencies()
-		// Inlined outputs bring references that no evaluation has paid for.
+		// Inlined outputs add references that evaluation has not charged for.
 		if err := ev.meter.Reserve(edgeBytes * int64(len(deps))); err != nil {
 			return nil, nil, err
 		}
@@ -73,12 +73,10 @@ func (ev *evaluation) document(resources []*resource) (*ir.Document, map[string]
 	return doc, pins, nil
 }
 
-// edgeBytes is what an edge takes: in its node, both ways in the graph, and in what is
-// written of the document.
+// edgeBytes is the memory cost of an edge: in its node, in both directions of the graph, and in the encoded document.
 const edgeBytes = 96
 
-// dependencies are the nodes that the properties read, sorted and distinct, after
-// outputs were inlined.
+// dependencies returns the nodes that the properties read, sorted and distinct, after outputs were inlined.
 func (r *resource) dependencies() []string {
 	var ids []string
 	for _, v := range r.properties {
@@ -88,7 +86,7 @@ func (r *resource) dependencies() []string {
 	return slices.Clone(slices.Compact(ids))
 }
 
-// node is the IR of a resource, after its outputs were inlined.
+// node returns the IR of a resource, after its outputs were inlined.
 func (r *resource) node(version string, deps []string) ir.Node {
 	return ir.Node{
 		ID:                  r.id,

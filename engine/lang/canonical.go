@@ -15,24 +15,23 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// maxExact is the largest integer that every JSON reader keeps (design: canonical form).
+// maxExact is the largest integer that every JSON parser preserves (RFC 8785).
 const maxExact = model.MaxSafeInteger
 
 // maxDepth bounds the nesting of a value in the IR.
 const maxDepth = 1000
 
-// What is reached through handles and structured values may be shared any number of
-// times, and is written out each time: it costs steps and bytes accordingly.
+// Values inside handles and structured values can be shared any number of times but are expanded at each use, so each
+// use costs steps and bytes.
 const (
 	sharedCost  = 4
 	markerBytes = 1024 // of a combinator
-	mapParts    = 8    // how many parts an empty map and an empty dict weigh
-	singleBytes = 448  // a map of one key, with its text, and a share of what a plan copies of it
+	mapParts    = 8    // cost of an empty map and an empty dict, in container elements
+	singleBytes = 448  // a one-key map with its string, plus a share of a plan's copies
 )
 
-// canonical is the form of a value in the IR (lang.md §12.1); root names it in errors.
-// Whoever calls it has paid for the walk over plain containers; what is inside of
-// handles and structured values is paid for here.
+// canonical converts v to its IR form (lang.md §12.1). root names it in errors. The caller must have charged for
+// traversing plain containers; the contents of handles and structured values are charged here.
 func canonical(t *starlark.Thread, v starlark.Value, root string) (model.Value, error) {
 	c := canonicalizer{thread: t, root: root}
 	return c.value(v)
@@ -41,12 +40,12 @@ func canonical(t *starlark.Thread, v starlark.Value, root string) (model.Value, 
 type canonicalizer struct {
 	thread *starlark.Thread
 	root   string
-	field  string // of the root; part of its name in errors
+	field  string // appended to root in errors
 	path   []step // from the root to the value at hand
-	unpaid int    // handles and structured values around it
+	unpaid int    // number of enclosing handles and structured values
 }
 
-// step leads into a list by index or, with a key, into a map.
+// step is one element of a path: a list index or a map key.
 type step struct {
 	key   string
 	index int
@@ -119,7 +118,7 @@ func (c *canonicalizer) value(v starlark.Value) (model.Value, error) {
 	return nil, err
 }
 
-// at is the form of a part of the value at hand.
+// at converts v, the child of the current value at s.
 func (c *canonicalizer) at(s step, v starlark.Value) (model.Value, error) {
 	if len(c.path) >= maxDepth {
 		return nil, c.errorf("is nested deeper than %d levels", maxDepth)
@@ -130,14 +129,13 @@ func (c *canonicalizer) at(s step, v starlark.Value) (model.Value, error) {
 	return out, err
 }
 
-// alloc accounts for n parts of a container: in the IR and in the snapshot beside it.
+// alloc charges for n container elements, both in the IR and in the resource's snapshot of its fields.
 func (c *canonicalizer) alloc(n int) error {
 	return py.MeterOf(c.thread).Alloc(2 * valueBytes * int64(n))
 }
 
-// mark accounts for a handle without operands: the maps of its marker, later copies of
-// them (a plan copies the two of a secret), and the text that
-// is made for it.
+// mark charges for a handle without operands: its marker's maps, later copies of them (a plan copies both maps of a
+// secret), and its string.
 func (c *canonicalizer) mark(maps, text int) error {
 	return py.MeterOf(c.thread).Alloc(singleBytes*int64(maps) + int64(text))
 }
@@ -203,7 +201,7 @@ func (c *canonicalizer) nested(n *nested) (model.Value, error) {
 	return out, nil
 }
 
-// transform is the form of a combinator's operands.
+// transform returns the form of a combinator's operands.
 func (c *canonicalizer) transform(x *transform) (model.Value, error) {
 	c.unpaid++
 	defer func() { c.unpaid-- }()
@@ -217,7 +215,7 @@ func (c *canonicalizer) transform(x *transform) (model.Value, error) {
 	return model.Transform{Op: x.op, Args: args.([]any)}.Marker(), nil
 }
 
-// set is a list in the order of the elements' JSON texts, non-ASCII escaped (§5.7).
+// set converts a set to a list, sorted by the elements' JSON with non-ASCII escaped (§5.7).
 func (c *canonicalizer) set(v starlark.Value) (model.Value, error) {
 	elements, err := items(c.thread, v)
 	if err != nil {
@@ -277,7 +275,7 @@ func escapeNonASCII(s string) string {
 	return b.String()
 }
 
-// fromModel is a symbolic value as the config sees it, in containers of its own.
+// fromModel converts a model.Value to a Starlark value with fresh containers.
 func fromModel(v model.Value) starlark.Value {
 	switch v := v.(type) {
 	case bool:

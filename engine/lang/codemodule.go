@@ -29,7 +29,7 @@ type codeModule struct {
 	ofSchema bool // may import from schemaModule
 }
 
-// codeModules are those that were imported, and those that are being imported.
+// codeModules tracks the modules that are loaded or being loaded.
 type codeModules struct {
 	reader  *sourcetree.Reader // nil = there is no tree
 	byPath  map[string]*codeModule
@@ -43,7 +43,7 @@ func newCodeModules(tree fs.FS) codeModules {
 
 const componentsPackage = "atlantide.components"
 
-// componentFolders are where components lie in a source tree, what was vendored first.
+// componentFolders lists the directories searched for components, vendored ones first.
 var componentFolders = []string{".atlantis/components", "components"}
 
 // importCode binds a name of a component's module.
@@ -69,13 +69,13 @@ func (ev *evaluation) importCode(t *starlark.Thread, in *codeModule, at, name st
 	return v, ev.exported(m, name, v)
 }
 
-// public lists what a config may take from a module.
+// public lists the names that a config may import from the module.
 func (m *codeModule) public() []string {
 	return slices.DeleteFunc(m.names.Keys(), func(name string) bool { return strings.HasPrefix(name, "_") || strings.Contains(name, "%") })
 }
 
-// exported refuses, outside of a component, what the module does not define itself or
-// below itself in a public module; plain data may come from anywhere (lang.md 3.4).
+// exported checks an import from outside the component. The value must be plain data, or be defined in m or one of its
+// public submodules (lang.md 3.4).
 func (ev *evaluation) exported(m *codeModule, name string, v starlark.Value) error {
 	defined := ""
 	switch v := v.(type) {
@@ -111,8 +111,7 @@ func (ev *evaluation) definedIn(f *starlark.Function) string {
 	return ""
 }
 
-// load evaluates a module of a component unless it has been. name is what is wanted of
-// it, for messages.
+// load returns a component's module, evaluating it on first use. name is the name being imported, for messages.
 func (ev *evaluation) load(t *starlark.Thread, at, name string) (*codeModule, error) {
 	if m := ev.code.byPath[at]; m != nil {
 		if m.names == nil {
@@ -159,7 +158,7 @@ func (ev *evaluation) find(at string) (*codeModule, error) {
 		kind sourcetree.Kind
 	}{{base + "/__init__.py", sourcetree.KindFile}, {base + ".py", sourcetree.KindFile}, {base, sourcetree.KindFolder}}
 	if len(segments) == 1 {
-		candidates = append(candidates[:1], candidates[2]) // a file beside the folders is no component
+		candidates = append(candidates[:1], candidates[2]) // a component must be a directory, not a single file
 	}
 	for _, c := range candidates {
 		kind, err := ev.code.reader.Look(c.file)
@@ -181,7 +180,7 @@ func (ev *evaluation) find(at string) (*codeModule, error) {
 	return m, nil
 }
 
-// noComponent says where the folder of a component belongs, and what lies there instead.
+// noComponent returns the error for a missing component. It gives the expected directory and points out near misses.
 func (ev *evaluation) noComponent(alias, name, at string) error {
 	err := registryErrorf("component '%s' is not vendored, so '%s' cannot be imported from '%s'; put its folder at components/%s/, with an __init__.py", alias, name, at, alias)
 	for _, folder := range componentFolders {
@@ -198,7 +197,7 @@ func (ev *evaluation) noComponent(alias, name, at string) error {
 	return err
 }
 
-// lies reports whether the source tree has a file or a folder at a path.
+// lies reports whether the source tree has an entry of the given kind at a path.
 func (ev *evaluation) lies(at string, kind sourcetree.Kind) bool {
 	if ev.code.reader == nil {
 		return false
@@ -207,7 +206,7 @@ func (ev *evaluation) lies(at string, kind sourcetree.Kind) bool {
 	return err == nil && found == kind
 }
 
-// componentFolder is where the component of that alias lies, "" when it lies nowhere.
+// componentFolder returns the directory of the component with that alias, or "" if there is none.
 func (ev *evaluation) componentFolder(alias string) (string, error) {
 	if ev.code.reader == nil {
 		return "", nil
@@ -241,7 +240,8 @@ func (m *codeModule) absolute(relative string) (string, error) {
 	return at, nil
 }
 
-// fromSchema is a component or a helper that a provider's schema has as source.
+// fromSchema returns a component or helper defined by source in a provider's schema, evaluating that source on first
+// use.
 func (ev *evaluation) fromSchema(t *starlark.Thread, module, file, source, name string) (starlark.Value, error) {
 	m := ev.code.byFile[file]
 	if m == nil {
@@ -259,7 +259,7 @@ func (ev *evaluation) fromSchema(t *starlark.Thread, module, file, source, name 
 	return nil, componentErrorf("%s declares no '%s'", file, name)
 }
 
-// evaluateCode runs a module to its end, in the thread of what imports it.
+// evaluateCode runs a module on the importer's thread.
 func (ev *evaluation) evaluateCode(t *starlark.Thread, m *codeModule, content string) error {
 	ev.code.byFile[m.file] = m
 	if err := maySource(ev.meter, content); err != nil {
@@ -289,7 +289,7 @@ func (ev *evaluation) evaluateCode(t *starlark.Thread, m *codeModule, content st
 	return nil
 }
 
-// inDialect makes a syntax error of a component's file one that names the file.
+// inDialect converts a syntax error in a component's file to a ComponentError that names the file.
 func inDialect(file string, err error) error {
 	typed, ok := errors.AsType[*model.Error](err)
 	if !ok || typed.Kind == model.ComponentError {
@@ -304,7 +304,7 @@ func componentErrorf(format string, args ...any) *model.Error {
 	return model.Errorf(model.ComponentError, model.ClassUser, format, args...)
 }
 
-// unlessTyped is a ComponentError, unless err is of the engine's own.
+// unlessTyped returns err if it is a *model.Error, and otherwise a ComponentError with the given message.
 func unlessTyped(err error, format string, args ...any) error {
 	if _, ok := errors.AsType[*model.Error](err); ok {
 		return err

@@ -19,15 +19,15 @@ type validation struct {
 	ev       *evaluation
 	thread   *starlark.Thread
 	problems []problem
-	broken   error // of the config's own, from an iterator that was walked
+	broken   error // error raised by the config while an iterator was consumed
 }
 
 type problem struct {
 	path, text string
-	given      string         // the name or text that was not known,
-	near       string         // and the one that was meant, perhaps
+	given      string         // the unknown name or string
+	near       string         // the suggested correction, if any
 	value      starlark.Value // what the problem is about; nil = nothing given
-	always     bool           // counts even beside a handle
+	always     bool           // reported even if the value contains a handle
 }
 
 func (v *validation) fail(path string, value starlark.Value, format string, args ...any) {
@@ -37,7 +37,7 @@ func (v *validation) fail(path string, value starlark.Value, format string, args
 // maxShown is how many problems one message lists.
 const maxShown = 10
 
-// err is the refusal of what was validated, nil when nothing was wrong.
+// err returns one error for all collected problems, or nil.
 func (v *validation) err(what string) error {
 	if v.broken != nil {
 		return v.broken
@@ -68,7 +68,7 @@ func (v *validation) err(what string) error {
 	return err
 }
 
-// meantHint asks for what was meant, naming what was given where that is not clear.
+// meantHint returns a "did you mean" hint. If there are several, it also names what each one replaces.
 func meantHint(problems []problem) string {
 	texts := make([]string, len(problems))
 	for i, p := range problems {
@@ -83,13 +83,12 @@ func meantHint(problems []problem) string {
 	return "did you mean " + strings.Join(texts, ", ") + "?"
 }
 
-// fieldsError is the cause of a refusal: the arguments that it is about.
+// fieldsError is the cause of a validation error. It names the offending arguments.
 type fieldsError struct{ names map[string]bool }
 
 func (*fieldsError) Error() string { return "the arguments do not fit" }
 
-// fields validates the given values of declared fields and fills in defaults. What is
-// given is the caller's own: it becomes the result.
+// fields validates the given values of declared fields and fills in defaults. It modifies and returns given.
 func (v *validation) fields(declared []model.Field, given map[string]starlark.Value, path string) map[string]starlark.Value {
 	matched, all := 0, len(given)
 	for i := range declared {
@@ -117,7 +116,7 @@ func (v *validation) fields(declared []model.Field, given map[string]starlark.Va
 	return given
 }
 
-// defaultOf is a field's default in containers of its own, structured values as such.
+// defaultOf returns a fresh copy of a field's default, with maps converted to structured values where declared.
 func (v *validation) defaultOf(f *model.Field) starlark.Value {
 	value := fromModel(f.Default)
 	if holdsNested(&f.Type) && !isNone(value) {
@@ -130,7 +129,7 @@ func holdsNested(t *model.FieldType) bool {
 	return t.Kind == model.KindNested || t.Elem != nil && holdsNested(t.Elem)
 }
 
-// unknown refuses the values that are of no field, whatever else is wrong.
+// unknown reports every given name that is not a declared field.
 func (v *validation) unknown(declared []model.Field, given map[string]starlark.Value, path string) {
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		if !slices.ContainsFunc(declared, func(f model.Field) bool { return f.Name == name }) {
@@ -147,9 +146,8 @@ func (v *validation) unknown(declared []model.Field, given map[string]starlark.V
 	}
 }
 
-// field validates one value. A value that is a handle is not looked into. One that
-// holds a handle is checked, but what is wrong with a part that is or holds a handle
-// is forgiven, and the value is kept as it was written.
+// field validates one value. A handle is not inspected. A value that contains a handle is checked but not coerced, and
+// problems in the parts that contain a handle are ignored.
 func (v *validation) field(f *model.Field, value starlark.Value, path string) starlark.Value {
 	if opaque(value) {
 		if f.Literal {
@@ -199,7 +197,7 @@ func holdsHandle(v starlark.Value) bool {
 	return false
 }
 
-// value coerces a value to a type; containers of the result are its own.
+// value coerces a value to a type. The result has fresh containers.
 func (v *validation) value(t *model.FieldType, value starlark.Value, path string) starlark.Value {
 	if value == starlark.None {
 		if !t.Nullable && t.Kind != model.KindAny {
@@ -275,8 +273,8 @@ func (v *validation) list(t *model.FieldType, value starlark.Value, path string)
 	return starlark.NewList(out)
 }
 
-// elements is what a list would be made of. Whoever called the constructor has paid for
-// the walk over lists and tuples; any other is paid for here.
+// elements returns the elements of a value that can become a list. The constructor call has already charged for lists
+// and tuples; other iterables are charged here.
 func (v *validation) elements(value starlark.Value) ([]starlark.Value, bool) {
 	switch value.(type) {
 	case *starlark.List, starlark.Tuple:
@@ -310,7 +308,7 @@ func (v *validation) mapping(t *model.FieldType, value starlark.Value, path stri
 	return out
 }
 
-// elem is the element type; a container without one takes anything.
+// elem returns the element type of a container, or KindAny if it has none.
 func elem(t *model.FieldType) *model.FieldType {
 	if t.Elem == nil {
 		return &model.FieldType{Kind: model.KindAny}
@@ -341,7 +339,7 @@ func (v *validation) nested(t *model.FieldType, value starlark.Value, path strin
 		}
 		for i := before; i < len(v.problems); i++ {
 			if v.problems[i].value == nil {
-				v.problems[i].value = value // a missing field and a broken rule are problems of the whole
+				v.problems[i].value = value // attribute missing fields and broken rules to the whole value
 			}
 		}
 		return v.ev.newNested(t.Nested, fields)

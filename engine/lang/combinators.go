@@ -9,8 +9,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lang/py"
 )
 
-// combinators are concat, interpolate and join (lang.md §12): texts that are put
-// together at apply.
+// combinators returns concat, interpolate and join (lang.md §12), which build strings at apply time.
 func combinators() starlark.StringDict {
 	return starlark.StringDict{
 		"concat":      py.NewNative("concat", concat),
@@ -67,8 +66,8 @@ func join(t *starlark.Thread, args starlark.Tuple, kwargs []starlark.Tuple) (sta
 	return newTransform("join", p[0], starlark.NewList(parts)), nil
 }
 
-// templateFields checks the template of interpolate and counts the arguments that it
-// needs. A field is {} or {N}, with a conversion and a format spec at will.
+// templateFields validates a template of interpolate and returns the number of arguments it needs. A field is {} or
+// {N}, with an optional conversion and format spec.
 func templateFields(template string) (needed int, err error) {
 	p := templateParser{rest: template}
 	if err := p.text(false); err != nil {

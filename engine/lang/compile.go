@@ -37,7 +37,7 @@ type Source struct {
 	Text     string
 }
 
-// Options are all that a config may depend on beside its text.
+// Options holds everything that a config may depend on besides its text.
 type Options struct {
 	Schemas *model.Schemas // required
 	Inputs  map[string]any // model.Values
@@ -45,8 +45,8 @@ type Options struct {
 	Fuel    int64          // steps; 0 = 5,000,000 (lang.md §7.3)
 	// DefaultTags act as the tags of a stack that encloses the whole config.
 	DefaultTags map[string]string
-	// Source is the tree of files that came with the config: what its paths name, and
-	// its components; nil = none. Only what the config names is read.
+	// Source is the tree of files that accompanies the config, including its components, or nil. Only files that the
+	// config names are read.
 	Source fs.FS
 
 	// MaxNodes bounds the declared resources, and the outputs; 0 = 100,000.
@@ -57,10 +57,10 @@ type Options struct {
 	MaxCallDepth                 int
 }
 
-// DefaultFuel is what an evaluation has that sets none.
+// DefaultFuel returns the step budget used if Options.Fuel is 0.
 func DefaultFuel() int64 { return py.DefaultLimits().Fuel }
 
-// Result is a config compiled.
+// Result is a compiled config and its dependency graph.
 type Result struct {
 	*ir.Compilation
 	Graph *graph.Graph
@@ -102,7 +102,7 @@ func Compile(ctx context.Context, src Source, o Options) (res *Result, err error
 	return ev.build()
 }
 
-// parse reads and checks.
+// parse parses src and checks that it stays within the language subset.
 func parse(src Source, o check.Options) (*syntax.Module, error) {
 	module, err := syntax.Parse(src.Filename, src.Text)
 	if err != nil {
@@ -125,11 +125,11 @@ func parse(src Source, o check.Options) (*syntax.Module, error) {
 // maxViolations bounds how many violations of the subset one error reports.
 const maxViolations = 20
 
-// sourceShare is the part of the memory that one file may come to: reading a byte of it
-// takes up to twice as many.
+// sourceShare limits one source file to 1/sourceShare of the memory limit, because parsing takes up to 2*sourceShare
+// bytes per byte of source.
 const sourceShare = 256
 
-// maySource refuses a text that would take more memory to read than there is.
+// maySource rejects a source text that is too large to parse within the memory limit.
 func maySource(m *py.Meter, text string) error {
 	if most := m.Limit() / sourceShare; int64(len(text)) > most {
 		err := languageErrorf("the config is larger than %d bytes, what its memory limit allows; split it into several", most)
@@ -139,7 +139,7 @@ func maySource(m *py.Meter, text string) error {
 	return nil
 }
 
-// lowered is a checked module in the form that runs, paid for.
+// lowered lowers a checked module to Starlark and charges for the result.
 func (ev *evaluation) lowered(module *syntax.Module, file string) (*star.File, error) {
 	limit := ev.meter.Room() / lower.NodeBytes
 	lowered, nodes, ok := lower.File(module, file, ev.builtins.Has, int(limit))

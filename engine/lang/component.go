@@ -13,11 +13,11 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// componentBase is Component: what a component class descends from.
+// componentBase is Component, the base of all component classes.
 var componentBase = &class{name: "Component"}
 
-// componentClass is a class of the component dialect. Calling it makes a component:
-// what its __init__ declares gets the component's name before its own.
+// componentClass is a class of the component dialect. Calling it creates a component, whose name prefixes the resources
+// declared in __init__.
 type componentClass struct {
 	object
 	ev      *evaluation
@@ -50,7 +50,7 @@ func (c *componentClass) Attr(name string) (starlark.Value, error) {
 	return nil, nil
 }
 
-// AttrNames implements starlark.HasAttrs; no config can list them, a hint may.
+// AttrNames implements starlark.HasAttrs. Only hints use it; a config cannot list attributes.
 func (c *componentClass) AttrNames() []string {
 	var names []string
 	for ; c != nil; c = c.base {
@@ -63,7 +63,7 @@ func (c *componentClass) AttrNames() []string {
 	return names
 }
 
-// find is a member of the class or of the nearest class above that has one.
+// find looks up a member in the class and then its bases.
 func (c *componentClass) find(name string) (member, bool) {
 	for ; c != nil; c = c.base {
 		if m, ok := c.members[name]; ok {
@@ -73,8 +73,8 @@ func (c *componentClass) find(name string) (member, bool) {
 	return member{}, false
 }
 
-// CallInternal makes a component: its name is checked, and what __init__ declares is
-// declared within its scope. __init__ gets the plain name.
+// CallInternal creates a component. It validates the name and runs __init__ in the component's scope, passing the
+// unprefixed name.
 func (c *componentClass) CallInternal(t *starlark.Thread, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
 	name, err := c.nameOf(t, args, kwargs)
 	if err != nil {
@@ -97,8 +97,7 @@ func (c *componentClass) CallInternal(t *starlark.Thread, args starlark.Tuple, k
 	return made, nil
 }
 
-// asCalled names the class in the refusal of its arguments, where Python names the
-// function that the config does not know.
+// asCalled replaces "__init__()" with the class name in an argument error, because that is what the config called.
 func (c *componentClass) asCalled(err error) error {
 	refused, direct := err.(*model.Error) //nolint:errorlint // an error from inside of the function is wrapped
 	if direct {
@@ -129,8 +128,8 @@ func (c *componentClass) nameOf(t *starlark.Thread, args starlark.Tuple, kwargs 
 	return string(name), nil
 }
 
-// initOf is the __init__ that a class has or inherits, bound to an object; c is nil for
-// Component, whose own takes the name and keeps it.
+// initOf returns the class's own or inherited __init__, bound to o. c is nil for Component, whose __init__ just stores
+// the name.
 func (c *componentClass) initOf(o *component) starlark.Value {
 	if m, ok := c.find(initMethod); ok {
 		f, _ := m.value.(*starlark.Function)
@@ -146,7 +145,7 @@ func (c *componentClass) initOf(o *component) starlark.Value {
 	})
 }
 
-// component is an object of a component class. It is no node; once made, it is frozen.
+// component is an instance of a component class. It is not a graph node, and is frozen after __init__.
 type component struct {
 	object
 	class    *componentClass
@@ -196,8 +195,8 @@ func (o *component) set(m *py.Meter, name string, v starlark.Value) error {
 	return nil
 }
 
-// scoped is a name with those of the components being made before it. It is paid for:
-// names have no other limit.
+// scoped prefixes name with the names of the components under construction. It charges for the result, which has no
+// other size limit here.
 func (ev *evaluation) scoped(name string) (string, error) {
 	if ev.ambient.scope == "" {
 		return name, nil
@@ -221,7 +220,7 @@ func (ev *evaluation) child(t *starlark.Thread, args starlark.Tuple, kwargs []st
 	return nil, py.TypeErrorf("child() takes a resource type or a component first, not %s", py.TypeName(args[0]))
 }
 
-// componentIntrinsics are what only a module in the component dialect calls.
+// componentIntrinsics returns the intrinsics used only by the component dialect.
 func (ev *evaluation) componentIntrinsics(in *codeModule) map[string]intrinsic {
 	return map[string]intrinsic{
 		lower.Component: func(_ *starlark.Thread, args starlark.Tuple) (starlark.Value, error) {
@@ -264,7 +263,7 @@ func (ev *evaluation) newComponentClass(in *codeModule, name string, base starla
 	return c, nil
 }
 
-// descends reports whether c is other or below it.
+// descends reports whether c is other or a subclass of it.
 func (c *componentClass) descends(other *componentClass) bool {
 	for ; c != nil; c = c.base {
 		if c == other {
@@ -274,14 +273,14 @@ func (c *componentClass) descends(other *componentClass) bool {
 	return false
 }
 
-// errorClass is a documented error as a name: a component raises it.
+// errorClass is a documented error kind that a component can raise.
 type errorClass struct {
 	class
 	kind model.Kind
 }
 
-// ofARun are the errors that say something about a run, its lock or its store. Whoever
-// sees one acts on it, so that no config may make one up.
+// ofARun lists the error kinds about a run, its lock or its store. Callers act on these, so a config must not be able
+// to forge them.
 var ofARun = []model.Kind{
 	model.FencedWriteError, model.InterruptedRunError, model.LeaseLostError, model.LockError,
 	model.PlanDriftError, model.RollbackError, model.StateError,

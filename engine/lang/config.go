@@ -71,8 +71,7 @@ func (v *variable) Attr(name string) (starlark.Value, error) {
 
 func (v *variable) AttrNames() []string { return []string{"default", "nullable", "required", "type"} }
 
-// kindMatches reports whether a value is of a variable's type: without coercion, and
-// a bool is no number.
+// kindMatches reports whether v has a variable's type, without coercion. A bool does not count as a number.
 func kindMatches(kind string, v starlark.Value) bool {
 	switch v.(type) {
 	case starlark.Bool:
@@ -117,7 +116,7 @@ func (ev *evaluation) newVar(t *starlark.Thread, args starlark.Tuple, kwargs []s
 	return v, nil
 }
 
-// shownType is how a message shows what was given for a type.
+// shownType formats a type argument for a message.
 func shownType(t *starlark.Thread, v starlark.Value) string {
 	if b, ok := v.(*py.Type); ok {
 		return b.Name()
@@ -189,7 +188,7 @@ func schemaOf(t *starlark.Thread, v starlark.Value) (declared []*variable, class
 	return nil, "", languageErrorf("Config() schema must be an EnvSchema class or a dict of var(...), not %s", py.TypeName(v))
 }
 
-// badVariableName says why a name could not be read back as env.<name>.
+// badVariableName returns the reason why name cannot be read as env.<name>, or "".
 func badVariableName(name string) string {
 	switch {
 	case !identifier(name):
@@ -383,7 +382,7 @@ func (c *configValue) Attr(name string) (starlark.Value, error) {
 
 func (c *configValue) AttrNames() []string { return []string{"env", "envs", "names", "schema"} }
 
-// method is a bound method whose parameters are all required.
+// method returns a bound method whose parameters are all required.
 func method(name string, params []string, f func([]starlark.Value) (starlark.Value, error)) starlark.Value {
 	return py.NewNative(name, func(t *starlark.Thread, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
 		p, err := py.BindArgs(name, params, args, kwargs)

@@ -12,8 +12,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// environment is one environment of a Config, validated and immutable. Lists and
-// dicts belong to it alone (lang.md §10.4).
+// environment is one validated, immutable environment of a Config. Its lists and dicts are not shared with other
+// environments (lang.md §10.4).
 type environment struct {
 	object
 	class  string
@@ -22,7 +22,7 @@ type environment struct {
 	values map[string]starlark.Value // every declared variable
 }
 
-// orNone is the environment as a value of the config.
+// orNone returns e, or None if e is nil.
 func (e *environment) orNone() starlark.Value {
 	if e == nil {
 		return starlark.None
@@ -38,7 +38,7 @@ func (e *environment) PyRepr(t *starlark.Thread) (string, error) {
 	return e.class + "('" + e.name + "', " + values + ")", err
 }
 
-// asDict is a new dict of all variables, sorted by name.
+// asDict returns a new dict of all variables, sorted by name.
 func (e *environment) asDict() *starlark.Dict {
 	out := starlark.NewDict(len(e.values))
 	for _, name := range slices.Sorted(maps.Keys(e.values)) {
@@ -128,7 +128,7 @@ func (c *schemaClass) PyRepr(*starlark.Thread) (string, error) {
 	return "<class '" + c.name + "'>", nil
 }
 
-// classBase verifies that EnvSchema still is what it was (lang.md §3.5).
+// classBase verifies that the name EnvSchema has not been rebound (lang.md §3.5).
 func (ev *evaluation) classBase(class string, base starlark.Value) (starlark.Value, error) {
 	if base == starlark.Value(ev.schema) {
 		return base, nil
@@ -161,8 +161,8 @@ func (ev *evaluation) classField(t *starlark.Thread, args starlark.Tuple) (starl
 	return v, nil
 }
 
-// defaultOf copies the default of a field. It is a native so that the walk is paid
-// for, as in a call that a config writes; a value that holds itself ends there.
+// defaultOf copies the default of a field. It is a native function so that its argument is charged as in any call,
+// which also stops a cyclic value.
 var defaultOf = py.NewNative("default", func(t *starlark.Thread, args starlark.Tuple, _ []starlark.Tuple) (starlark.Value, error) {
 	return copyOf(py.MeterOf(t), args[0])
 })

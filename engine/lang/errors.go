@@ -27,7 +27,7 @@ func undefined(name string) *model.Error {
 	return languageErrorf("name '%s' is not defined", name)
 }
 
-// invalidName refuses what cannot name a resource, stack or environment.
+// invalidName returns the error for an invalid resource, stack or environment name.
 func invalidName(kind, name string) error {
 	if len(name) > model.MaxName {
 		return registryErrorf("%s name '%.40s…' is not valid; a name has at most %d characters", kind, name, model.MaxName)
@@ -74,7 +74,7 @@ func native(err error) *model.Error {
 	}
 	if name, ok := strings.CutSuffix(message, " referenced before assignment"); ok {
 		name = name[strings.LastIndexByte(name, ' ')+1:]
-		name, _, _ = strings.Cut(name, "%") // lower gives some locals names of their own
+		name, _, _ = strings.Cut(name, "%") // strip the suffix that package lower adds to some locals
 		unset := undefined(name)
 		unset.Hint = hintUnset
 		return unset

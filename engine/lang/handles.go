@@ -14,9 +14,9 @@ import (
 // frozen; they compare and hash by their fields.
 type handle interface {
 	starlark.Value
-	// marker is the handle in the IR.
+	// marker returns the IR form of the handle.
 	marker(c *canonicalizer) (model.Value, error)
-	// of is the run that hears of questions the handle cannot answer; nil = none does.
+	// of returns the evaluation that receives warnings about the handle's misuse, or nil.
 	of() *evaluation
 }
 
@@ -25,20 +25,20 @@ func isHandle(v starlark.Value) bool {
 	return ok
 }
 
-// ref is the output of a node.
+// ref is a handle on the output of a node.
 type ref struct {
 	node, attr string
 	run        *evaluation
 }
 
-// secretRef is a secret; provider is a text or None.
+// secretRef is a handle on a secret. provider is a string or None.
 type secretRef struct {
 	name     string
 	provider starlark.Value
 	run      *evaluation
 }
 
-// stackOutputRef is the output of a stack, of this config or another one.
+// stackOutputRef is a handle on the output of a stack in this or another config.
 type stackOutputRef struct {
 	stack, name string
 	run         *evaluation
@@ -51,7 +51,7 @@ type transform struct {
 	args starlark.Tuple
 	run  *evaluation // of the first operand that is a handle
 
-	// The hash is made once, bottom up: operands may share operands at any depth.
+	// The hash is computed once, bottom up, because operands may be shared at any depth.
 	hash    uint32
 	hashErr error
 	depth   int // of combinators and tuples below it
@@ -59,7 +59,7 @@ type transform struct {
 	weight int64 // 0 = not known yet
 }
 
-// maxOperandDepth bounds how deep operands of a combinator that is a key may nest.
+// maxOperandDepth limits the nesting of a combinator that is used as a dict or set key.
 const maxOperandDepth = 1000
 
 func newTransform(op string, args ...starlark.Value) *transform {
@@ -75,8 +75,7 @@ func newTransform(op string, args ...starlark.Value) *transform {
 	return x
 }
 
-// weigh is the size of hashable operands, each combinator counted once, as they are
-// compared.
+// weigh returns the cost of comparing hashable operands. A shared combinator counts once, as in equalOperands.
 func weigh(v starlark.Value, seen map[*transform]bool) int64 {
 	n := int64(1)
 	switch v := v.(type) {
@@ -97,8 +96,7 @@ func weigh(v starlark.Value, seen map[*transform]bool) int64 {
 	return n
 }
 
-// operandDepth is how deep combinators and tuples nest in v; past the bound it is any
-// number above it.
+// operandDepth returns the nesting depth of combinators and tuples in v. Above maxOperandDepth the result is inexact.
 func operandDepth(v starlark.Value, above int) int {
 	switch v := v.(type) {
 	case *transform:
@@ -130,16 +128,16 @@ func (ref) Freeze()            {}
 func (secretRef) Freeze()      {}
 func (stackOutputRef) Freeze() {}
 
-// Truth of a handle is no answer; the run hears that it was asked for.
+// Truth returns true with a warning, because the value is unknown until apply.
 func (r ref) Truth() starlark.Bool { return warnTruth(r) }
 
-// Truth is that of a handle.
+// Truth returns true with a warning; see warnTruth.
 func (s secretRef) Truth() starlark.Bool { return warnTruth(s) }
 
-// Truth is that of a handle.
+// Truth returns true with a warning; see warnTruth.
 func (s stackOutputRef) Truth() starlark.Bool { return warnTruth(s) }
 
-// Truth is that of a handle.
+// Truth returns true with a warning; see warnTruth.
 func (x *transform) Truth() starlark.Bool { return warnTruth(x) }
 
 func (r ref) of() *evaluation            { return r.run }
@@ -147,7 +145,7 @@ func (s secretRef) of() *evaluation      { return s.run }
 func (s stackOutputRef) of() *evaluation { return s.run }
 func (x *transform) of() *evaluation     { return x.run }
 
-// runOf is the run of the first handle among operands, the elements of a list included.
+// runOf returns the evaluation of the first handle among the operands or their list elements.
 func runOf(operands starlark.Tuple) *evaluation {
 	for _, v := range operands {
 		switch v := v.(type) {
@@ -198,7 +196,7 @@ func (s stackOutputRef) marker(c *canonicalizer) (model.Value, error) {
 
 func (x *transform) marker(c *canonicalizer) (model.Value, error) { return c.transform(x) }
 
-// textWeight is what texts weigh: a step for 64 bytes.
+// textWeight returns the cost of strings: one step per 64 bytes.
 func textWeight(texts ...string) int64 {
 	n := 0
 	for _, s := range texts {
@@ -295,7 +293,7 @@ func (x *transform) PyRepr(t *starlark.Thread) (string, error) {
 	return record(t, "Transform", "op", starlark.String(x.op), "args", x.args)
 }
 
-// record is the text of a value with named fields: "Ref(node_id='…', attr='…')".
+// record formats a value with named fields, such as "Ref(node_id='…', attr='…')".
 func record(t *starlark.Thread, class string, fields ...any) (string, error) {
 	var b strings.Builder
 	b.WriteString(class + "(")
@@ -352,7 +350,7 @@ func (r ref) PyGetItem(_ *starlark.Thread, key starlark.Value) (starlark.Value, 
 	return index(r, key)
 }
 
-// PyGetItem selects within what was selected; no other combinator has elements.
+// PyGetItem indexes the result of an earlier index. Other combinators are not subscriptable.
 func (x *transform) PyGetItem(_ *starlark.Thread, key starlark.Value) (starlark.Value, error) {
 	if x.op != "index" {
 		return nil, py.TypeErrorf("'Transform' object is not subscriptable")
@@ -378,7 +376,7 @@ func (unsetField) Truth() starlark.Bool                    { return false }
 func (unsetField) Hash() (uint32, error)                   { return 0x0a75e7, nil }
 func (unsetField) PyRepr(*starlark.Thread) (string, error) { return "UNSET", nil }
 
-// handleNames is the part of atlantide.core that makes handles.
+// handleNames returns the part of atlantide.core that makes handles.
 func (ev *evaluation) handleNames() starlark.StringDict {
 	d := combinators()
 	d["UNSET"] = unsetField{}

@@ -40,7 +40,7 @@ func (ev *evaluation) importable() map[string]*module {
 	return modules
 }
 
-// coreNames is what atlantide.core exports.
+// coreNames returns what atlantide.core exports.
 func (ev *evaluation) coreNames() starlark.StringDict {
 	core := starlark.StringDict{
 		"Config":        newClass("Config", ev.newConfig),
@@ -125,8 +125,7 @@ func (ev *evaluation) importName(t *starlark.Thread, in *codeModule, path, name 
 	return nil, ev.noSuchName(path, name, m.exports())
 }
 
-// moduleAt is the table of a dotted path: that of the path or of the nearest module
-// above it.
+// moduleAt returns the table of a dotted path: that of the path or of the nearest module above it.
 func (ev *evaluation) moduleAt(path string) *module {
 	for {
 		if m := ev.modules[path]; m != nil {
@@ -140,7 +139,7 @@ func (ev *evaluation) moduleAt(path string) *module {
 	}
 }
 
-// noModule says why an allowed path has no table.
+// noModule returns the error for an allowed import path that names no module.
 func (ev *evaluation) noModule(path, name string) error {
 	if path == "atlantide" || path == "atlantide.providers" || path == "atlantide.components" {
 		if ev.isPackage(path + "." + name) {

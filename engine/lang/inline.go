@@ -8,13 +8,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// maxInlined bounds how many values inlining may produce: outputs that hold one
-// another twice double with every step.
+// maxInlined limits the values that inlining may produce. Outputs that each use the previous one twice grow
+// exponentially.
 const maxInlined = 5_000_000
 
-// inlineOutputs puts the expression of an output in the place of every handle on it,
-// when the output belongs to this config (lang.md §11.5). What it reads becomes an
-// edge that way. Handles on outputs of other configs stay.
+// inlineOutputs replaces every handle on an output of this config with the output's value (lang.md §11.5), so that its
+// references become graph edges. Handles on outputs of other configs are kept.
 func (r *registry) inlineOutputs() error {
 	in := &inliner{registry: r, state: make([]inlineState, len(r.outputs)), size: make([]int, len(r.outputs))}
 	if len(r.outputs) == 0 || !in.needed() {
@@ -54,7 +53,7 @@ type inliner struct {
 	count int   // values of the output being resolved
 }
 
-// needed reports whether any handle on an own output exists.
+// needed reports whether any handle refers to an output of this config.
 func (in *inliner) needed() bool {
 	for _, o := range in.outputs {
 		if in.holdsOwn(o.Value) {
@@ -88,7 +87,7 @@ func (in *inliner) holdsOwn(v model.Value) bool {
 	return false
 }
 
-// own is the index of the output that v is a handle on.
+// own returns the index of the output that v is a handle on.
 func (in *inliner) own(v model.Value) (int, bool) {
 	key, ok := model.AsStackOutput(v)
 	if !ok {
@@ -98,7 +97,7 @@ func (in *inliner) own(v model.Value) (int, bool) {
 	return i, ok
 }
 
-// resolve makes an output's value free of handles on own outputs.
+// resolve inlines the handles in output i.
 func (in *inliner) resolve(i int) error {
 	switch in.state[i] {
 	case inlineDone:
@@ -135,7 +134,7 @@ func (in *inliner) cycle(i int) error {
 	return err
 }
 
-// value is v with the handles on own outputs replaced; parts that hold none are shared.
+// value returns v with handles on this config's outputs inlined. The result may share parts with v.
 func (in *inliner) value(v model.Value) (model.Value, error) {
 	if i, own := in.own(v); own {
 		if err := in.resolve(i); err != nil {
@@ -174,8 +173,8 @@ func (in *inliner) value(v model.Value) (model.Value, error) {
 	return v, nil
 }
 
-// whole reports whether v is a marker without operands. Markers are never changed, and
-// there may be very many.
+// whole reports whether v is a marker without operands. These are immutable and numerous, so they are shared instead of
+// copied.
 func whole(v model.Value) bool {
 	_, reference := model.AsReference(v)
 	_, secret := model.AsSecretRef(v)

@@ -7,7 +7,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// api is the atlantide handle: inputs, secrets and the pure functions (lang.md §8.3).
+// api is the predeclared atlantide object: inputs, secrets and the pure functions (lang.md §8.3).
 type api struct {
 	object
 	attrs starlark.StringDict
@@ -25,8 +25,8 @@ func (*api) PyRepr(*starlark.Thread) (string, error)    { return "<atlantide con
 func (a *api) Attr(name string) (starlark.Value, error) { return a.attrs[name], nil }
 func (a *api) AttrNames() []string                      { return a.attrs.Keys() }
 
-// input is atlantide.input(name, default=…). What is read is recorded, defaults
-// included; what is not leaves no trace.
+// input implements atlantide.input(name, default=…). Only inputs that are read are recorded, including those that fall
+// back to a default.
 func (ev *evaluation) input(t *starlark.Thread, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
 	p, err := py.BindArgs("input", []string{"name", "default?"}, args, kwargs)
 	if err != nil {

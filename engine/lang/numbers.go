@@ -8,7 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// coerceScalar is model.CoerceScalar for a value of the language; nil when it is refused.
+// coerceScalar is model.CoerceScalar for a Starlark value. It returns nil if v cannot be converted.
 func coerceScalar(kind model.TypeKind, v starlark.Value) starlark.Value {
 	var plain any
 	switch given := v.(type) {

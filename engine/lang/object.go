@@ -8,8 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lang/py"
 )
 
-// object is what the values of the surface have in common: identity, truth, no text
-// that would differ between runs.
+// object is embedded by the values of the config API. It provides identity, truth and a deterministic string form.
 type object struct{ _ byte } // not empty: distinct objects need distinct addresses
 
 func (*object) String() string       { return "<object>" }
@@ -21,15 +20,15 @@ func (o *object) Hash() (uint32, error) {
 	return uint32(reflect.ValueOf(o).Pointer() >> 4), nil
 }
 
-// class is a type of the surface. Calling it makes a value, unless it is inert: one
-// that is importable for its name alone.
+// class is a type of the config API that cannot be called, such as one used only in annotations. See constructor for
+// callable types.
 type class struct {
 	object
 	name  string
 	attrs starlark.StringDict
 }
 
-// Name is what messages call the class.
+// Name returns the class name used in messages.
 func (c *class) Name() string   { return c.name }
 func (c *class) String() string { return "<class '" + c.name + "'>" }
 func (c *class) Type() string   { return "type" }
@@ -57,8 +56,7 @@ func (c *constructor) CallInternal(t *starlark.Thread, args starlark.Tuple, kwar
 	return c.call(t, args, kwargs)
 }
 
-// copyValue copies the containers of plain data; everything else is shared. Whoever
-// calls it has paid for the walk.
+// copyValue deep-copies the containers of plain data and shares everything else. The caller must have charged for it.
 func copyValue(v starlark.Value) starlark.Value {
 	switch v := v.(type) {
 	case *starlark.List:
@@ -76,7 +74,7 @@ func copyValue(v starlark.Value) starlark.Value {
 	case *starlark.Dict:
 		out := starlark.NewDict(v.Len())
 		for k, item := range v.Entries() {
-			_ = out.SetKey(k, copyValue(item)) // a key of one dict is a key of another
+			_ = out.SetKey(k, copyValue(item)) // cannot fail: k is already a dict key
 		}
 		return out
 	case *starlark.Set:
@@ -89,7 +87,7 @@ func copyValue(v starlark.Value) starlark.Value {
 	return v
 }
 
-// countValues is how many values copyValue visits.
+// countValues returns how many values copyValue visits.
 func countValues(v starlark.Value) int64 {
 	n := int64(1)
 	switch v := v.(type) {
@@ -111,7 +109,7 @@ func countValues(v starlark.Value) int64 {
 	return n
 }
 
-// copyOf is a copy for the config to change, paid for.
+// copyOf charges for and returns a copy of v that the config may modify.
 func copyOf(m *py.Meter, v starlark.Value) (starlark.Value, error) {
 	if err := payCopy(m, v); err != nil {
 		return nil, err
@@ -133,7 +131,7 @@ func payCopy(m *py.Meter, v starlark.Value) error {
 	return nil
 }
 
-// countTables is how many dicts and sets copyValue makes.
+// countTables returns how many dicts and sets copyValue makes.
 func countTables(v starlark.Value) (n int64) {
 	switch v := v.(type) {
 	case *starlark.List:
@@ -155,10 +153,10 @@ func countTables(v starlark.Value) (n int64) {
 	return n
 }
 
-// tableBytes is what an empty dict or set takes.
+// tableBytes is the size in bytes of an empty dict or set.
 const tableBytes = 576
 
-// valueBytes is what a value in a container takes, about.
+// valueBytes is the approximate size in bytes of a value in a container.
 const valueBytes = 64
 
 // isNone reports whether an argument was left out or is None.

@@ -7,7 +7,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lang/py"
 )
 
-// operators are what package lower calls and is the same in every run.
+// operators holds the intrinsics that are the same for every evaluation.
 var operators = makeOperators()
 
 func makeOperators() starlark.StringDict {

@@ -12,8 +12,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// failure makes the one error of a run out of what the interpreter returned, located
-// at the innermost frame of the config (lang.md §14).
+// failure converts the interpreter's error to a *model.Error located at the innermost frame of the config (lang.md
+// §14).
 func (ev *evaluation) failure(err error) error {
 	located := *ev.classify(err)
 	located.Related = nil
@@ -34,12 +34,11 @@ func (ev *evaluation) failure(err error) error {
 	return &located
 }
 
-// locate puts an error at the innermost frame of the config. One that arose in a
-// component has its own place as a note: it is the component's call that the author of
-// the config can change. The other frames are related places, innermost first, one for
-// neighbours on one line.
+// locate positions an error at the innermost frame of the config. For an error inside a component that is the
+// component's call, which the author can change, and the original position becomes a note. The other frames become
+// related locations, innermost first, with consecutive frames on one line merged.
 func (ev *evaluation) locate(e *model.Error, stack starlark.CallStack) {
-	own := e.Line > 0 // a module that was refused as a whole, by its file
+	own := e.Line > 0 // already located in a module that was rejected before it ran
 	last := model.Place{File: e.File, Line: e.Line}
 	for i := range stack {
 		at := ev.placeOf(stack.At(i).Pos)
@@ -70,7 +69,7 @@ func (ev *evaluation) placeOf(pos star.Position) model.Place {
 	return model.Place{File: pos.Filename(), Line: int(pos.Line), Col: int(pos.Col)}
 }
 
-// line is the text of a line of the config or of a component, "" when there is none.
+// line returns the text of a line of the config or of a component, "" when there is none.
 func (ev *evaluation) line(file string, n int) string {
 	lines := ev.linesOf(file)
 	if n < 1 || n > len(lines) {
@@ -86,14 +85,13 @@ func (ev *evaluation) linesOf(file string) []string {
 	return ev.lines
 }
 
-// origin is where a resource or an output was declared: the innermost place in the
-// config, in the form that costs least.
+// origin is the compact position of a resource or output declaration: the innermost frame in the config.
 type origin struct {
 	file      *string // nil = the config
 	line, col int32
 }
 
-// origin is the place that runs now.
+// origin returns the position that t is executing.
 func (ev *evaluation) origin(t *starlark.Thread) origin {
 	var at origin
 	for i := range t.CallStackDepth() {
@@ -121,7 +119,7 @@ func (ev *evaluation) placeAt(o origin) model.Place {
 	return model.Place{File: file, Line: int(o.line), Col: int(o.col), Source: ev.line(file, int(o.line))}
 }
 
-// atOutputs puts a cycle of outputs where the first of them is declared.
+// atOutputs positions an output cycle error at the declaration of its first output.
 func (ev *evaluation) atOutputs(err error) error {
 	e, ok := errors.AsType[*model.Error](err)
 	if !ok || len(e.Chain) == 0 {
@@ -140,7 +138,7 @@ func (ev *evaluation) atOutputs(err error) error {
 	return &located
 }
 
-// firstDeclared is the place of the declaration that stands in the way of a second one.
+// firstDeclared returns the position of the first declaration, if err is about a duplicate.
 func (ev *evaluation) firstDeclared(err error) []model.Related {
 	taken, ok := errors.AsType[*duplicateError](err)
 	if !ok || taken.first.line == 0 {
@@ -149,8 +147,8 @@ func (ev *evaluation) firstDeclared(err error) []model.Related {
 	return []model.Related{{Place: ev.placeAt(taken.first), Message: "first declared here"}}
 }
 
-// argumentPlaces are the keyword arguments that a refused constructor call is about. The
-// text is parsed once more for them: a run keeps no tree.
+// argumentPlaces returns the positions of the keyword arguments that a constructor rejected. It parses the source
+// again, because an evaluation keeps no syntax tree.
 func (ev *evaluation) argumentPlaces(err error, stack starlark.CallStack) []model.Related {
 	refused, ok := errors.AsType[*fieldsError](err)
 	if !ok {
@@ -177,8 +175,7 @@ func (ev *evaluation) argumentPlaces(err error, stack starlark.CallStack) []mode
 	return places
 }
 
-// atImported moves the error of an import to the name that it is about, where that stands
-// on the line of the import. The text is parsed once more for it.
+// atImported moves an import error to the offending name, if that is on the same line. It parses the source again.
 func (ev *evaluation) atImported(e *model.Error, err error) {
 	imported, ok := errors.AsType[*importedError](err)
 	if !ok || e.Line == 0 || len(e.Related) > 0 {
@@ -202,7 +199,7 @@ func (ev *evaluation) atImported(e *model.Error, err error) {
 	}
 }
 
-// keywordsAt are the keyword arguments of the call that begins at a place.
+// keywordsAt returns the keyword arguments of the call that starts at the given position.
 func keywordsAt(tree *syntax.Module, at syntax.Pos) []syntax.Keyword {
 	var found []syntax.Keyword
 	for _, s := range tree.Body {

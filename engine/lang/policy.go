@@ -16,7 +16,7 @@ const (
 	advisory  = "advisory"
 )
 
-// policyNames is what atlantide.policy exports.
+// policyNames returns what atlantide.policy exports.
 func (ev *evaluation) policyNames() starlark.StringDict {
 	return starlark.StringDict{
 		"enforce":             py.NewNative("enforce", ev.enforce),
@@ -40,8 +40,8 @@ func policyErrorf(format string, args ...any) *model.Error {
 	return model.Errorf(model.PolicyConfigError, model.ClassUser, format, args...)
 }
 
-// enforce is enforce(name, *, level, types, **params) (lang.md §13.4). Whether the
-// policy exists, and what it makes of the parameters, is checked at plan.
+// enforce implements enforce(name, *, level, types, **params) (lang.md §13.4). The policy's name and parameters are
+// validated at plan time.
 func (ev *evaluation) enforce(t *starlark.Thread, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
 	var level, types starlark.Value
 	var params []starlark.Tuple

@@ -25,8 +25,8 @@ func (ev *evaluation) addProvider(modules map[string]*module, p *model.ProviderS
 	}
 }
 
-// providerNames is the classes of a provider's types and of the structured values
-// that their fields take, its constants and its helpers.
+// providerNames returns the classes of a provider's types and of the structured values that their fields take, its
+// constants and its helpers.
 func (ev *evaluation) providerNames(p *model.ProviderSchema) starlark.StringDict {
 	d := starlark.StringDict{}
 	for _, typ := range p.Types {
@@ -55,7 +55,7 @@ func (ev *evaluation) addNested(d starlark.StringDict, t *model.FieldType) {
 	}
 }
 
-// constant is a constant as the config sees it: nothing that a config could change.
+// constant converts a schema constant to an immutable Starlark value.
 func (ev *evaluation) constant(c *model.Constant) starlark.Value {
 	if len(c.Members) > 0 {
 		attrs := make(starlark.StringDict, len(c.Members))
@@ -80,7 +80,7 @@ func (ev *evaluation) constant(c *model.Constant) starlark.Value {
 	return fromModel(c.Value)
 }
 
-// addHelpers adds the helpers that a submodule alone exports, or with "" all others.
+// addHelpers adds the helpers of submodule sub, or of the provider's main module if sub is "".
 func (ev *evaluation) addHelpers(d starlark.StringDict, p *model.ProviderSchema, sub string) {
 	for i := range p.Helpers {
 		if h := &p.Helpers[i]; h.Module == sub {

@@ -14,8 +14,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// helper is a function of a provider's module. To a config it is a builtin: its errors are
-// reported at the call. Its source is compiled when it is first called.
+// helper returns a function of a provider's module. Like a builtin, it reports errors at the call site. Its source is
+// compiled on the first call.
 func (ev *evaluation) helper(module string, h *model.Helper) starlark.Value {
 	return py.NewNative(h.Name, func(t *starlark.Thread, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
 		bound, err := bindHelper(t, h, args, kwargs)
@@ -58,11 +58,10 @@ func bindHelper(t *starlark.Thread, h *model.Helper, args starlark.Tuple, kwargs
 	return all, nil
 }
 
-// schemaModule has what helpers need and the language lacks. Only source that is part of a
-// schema can import from it.
+// schemaModule provides functions that helpers need and the language lacks. Only source in a schema can import it.
 const schemaModule = "atlantide.core.schema"
 
-// schemaFunction is a function of schemaModule, nil if there is none of that name.
+// schemaFunction returns a function of schemaModule, nil if there is none of that name.
 func (ev *evaluation) schemaFunction(name string) starlark.Value {
 	var call func(t *starlark.Thread, v starlark.Value) (starlark.Value, error)
 	switch name {

@@ -9,7 +9,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// registry is what a config has declared so far.
+// registry holds the declarations of a config.
 type registry struct {
 	resources map[string]*resource // by node id
 	outputs   []ir.Output          // in declaration order
@@ -51,7 +51,7 @@ func (r *registry) addResource(res *resource) error {
 	return nil
 }
 
-// sorted is the resources by id.
+// sorted returns the resources by id.
 func (r *registry) sorted() []*resource {
 	list := slices.AppendSeq(make([]*resource, 0, len(r.resources)), maps.Values(r.resources))
 	slices.SortFunc(list, func(a, b *resource) int { return strings.Compare(a.id, b.id) })

@@ -21,7 +21,7 @@ type resource struct {
 	properties      map[string]any            // the same, canonical
 	lifecycle       *lifecycle
 	dependsOn       []string // sorted, distinct
-	environment     string   // as of ir.Node
+	environment     string   // see ir.Node.Environment
 	at              origin
 }
 
@@ -52,8 +52,7 @@ func (c *resourceClass) PyType() string { return "type" }
 // PyRepr implements py.Renderer.
 func (c *resourceClass) PyRepr(*starlark.Thread) (string, error) { return c.String(), nil }
 
-// Attr exposes the constants of the class and what it says of itself; the model API is
-// refused by name (lang.md §3.3).
+// Attr exposes the class's constants, type_name and provider_name, and rejects the names in modelAPI (lang.md §3.3).
 func (c *resourceClass) Attr(name string) (starlark.Value, error) {
 	if c.constants == nil {
 		c.constants = make(starlark.StringDict, len(c.typ.Constants))
@@ -77,7 +76,7 @@ func constantMethod(name, result string) starlark.Value {
 	return method(name, nil, func([]starlark.Value) (starlark.Value, error) { return starlark.String(result), nil })
 }
 
-// AttrNames implements starlark.HasAttrs; no config can list them, a hint may.
+// AttrNames implements starlark.HasAttrs. Only hints use it; a config cannot list attributes.
 func (c *resourceClass) AttrNames() []string {
 	names := []string{"type_name", "provider_name"}
 	for i := range c.typ.Constants {
@@ -86,8 +85,7 @@ func (c *resourceClass) AttrNames() []string {
 	return names
 }
 
-// modelAPI refuses what no config may read of a resource, its class or a structured
-// value.
+// modelAPI rejects the reserved attribute names of a resource, its class or a structured value.
 func modelAPI(name, of string) error {
 	switch name {
 	case "copy", "dict", "json", "schema", "validate":
@@ -141,15 +139,14 @@ func (c *resourceClass) CallInternal(t *starlark.Thread, args starlark.Tuple, kw
 	if res.properties, err = c.properties(t, fields); err != nil {
 		return nil, err
 	}
-	// What is kept of a resource beside its values: its node, its place in the graph, its
-	// hashes.
+	// Charge for the resource's overhead: its node, graph entry and hashes.
 	if err := c.ev.meter.Reserve(nodeBytes + fieldBytes*int64(len(fields))); err != nil {
 		return nil, err
 	}
 	return res, c.ev.registry.addResource(res)
 }
 
-// What a resource or a structured value takes, in bytes.
+// Memory cost of a resource or structured value, in bytes.
 const (
 	nodeBytes  = 768
 	fieldBytes = 64
@@ -175,7 +172,7 @@ type arguments struct {
 	lifecycle, dependsOn starlark.Value
 }
 
-// split takes the arguments that are no fields aside and turns sets into lists.
+// split separates lifecycle and depends_on from the field arguments, and converts sets to lists.
 func (c *resourceClass) split(t *starlark.Thread, kwargs []starlark.Tuple) (arguments, error) {
 	a := arguments{fields: make(map[string]starlark.Value, c.inputs)}
 	for _, kw := range kwargs {
@@ -197,7 +194,7 @@ func (c *resourceClass) split(t *starlark.Thread, kwargs []starlark.Tuple) (argu
 	return a, nil
 }
 
-// stackDefaults adds what the open stack gives (providers.md 1.15).
+// stackDefaults applies the region, name prefix and tags of the open stack (providers.md 1.15).
 func (c *resourceClass) stackDefaults(name string, given map[string]starlark.Value) error {
 	a := &c.ev.ambient
 	if c.input("region") != nil && given["region"] == nil && a.region != "" {
@@ -233,7 +230,7 @@ func (c *resourceClass) stackDefaults(name string, given map[string]starlark.Val
 	return nil
 }
 
-// input is the declaration of a field that is not computed.
+// input returns the declaration of a field that is not computed.
 func (c *resourceClass) input(name string) *model.Field {
 	if f := c.typ.Field(name); f != nil && f.Mutability != model.Computed {
 		return f
@@ -255,7 +252,7 @@ func (c *resourceClass) validated(t *starlark.Thread, name string, given map[str
 	return fields, c.fill(t, what, open, fields)
 }
 
-// open is the fields that may have to be filled: those that were not given.
+// open returns the fields that have a Fill and were not given.
 func (c *resourceClass) open(given map[string]starlark.Value) []*model.Field {
 	var open []*model.Field
 	for i := range c.typ.Fields {
@@ -266,8 +263,7 @@ func (c *resourceClass) open(given map[string]starlark.Value) []*model.Field {
 	return open
 }
 
-// fill works out, from the source tree, the fields that were left out and stand for
-// what another one names (providers.md 1.13, rule 2).
+// fill computes the omitted fields from the source tree, using the path in each Fill.From (providers.md 1.13, rule 2).
 func (c *resourceClass) fill(t *starlark.Thread, what string, open []*model.Field, fields map[string]starlark.Value) error {
 	for _, f := range open {
 		if isNone(fields[f.Fill.From]) {
@@ -290,7 +286,7 @@ func (c *resourceClass) fill(t *starlark.Thread, what string, open []*model.Fiel
 	return nil
 }
 
-// properties is the canonical form of validated fields.
+// properties returns the canonical form of validated fields.
 func (c *resourceClass) properties(t *starlark.Thread, fields map[string]starlark.Value) (map[string]any, error) {
 	out := make(map[string]any, len(fields))
 	lowered := canonicalizer{thread: t, root: "<root>."}
@@ -309,7 +305,7 @@ func (c *resourceClass) properties(t *starlark.Thread, fields map[string]starlar
 	return out, nil
 }
 
-// nodeIDs reads depends_on: resources and node ids, in whatever a list can be made of.
+// nodeIDs converts depends_on, an iterable of resources and node ids, to ids.
 func nodeIDs(t *starlark.Thread, v starlark.Value) ([]string, error) {
 	if v == nil {
 		return nil, nil
@@ -423,12 +419,12 @@ func (n *nested) PyParts() starlark.Tuple {
 	return parts
 }
 
-// Hash refuses: what is equal by fields would need a hash by fields.
+// Hash always fails. Structured values compare by their fields, so hashing by identity would be wrong.
 func (n *nested) Hash() (uint32, error) {
 	return 0, py.TypeErrorf("unhashable type: '%s'", n.typ.Name)
 }
 
-// nestedClass is the constructor of a structured value; its arguments are keywords.
+// nestedClass returns the constructor of a structured value; its arguments are keywords.
 func (ev *evaluation) nestedClass(typ *model.NestedType) starlark.Value {
 	return newClass(typ.Name, func(t *starlark.Thread, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
 		if len(args) > 0 {

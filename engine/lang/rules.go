@@ -9,7 +9,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// checks asks the constraints on a coerced scalar.
+// checks evaluates the constraints on a coerced scalar.
 func (v *validation) checks(t *model.FieldType, value starlark.Value, path string) {
 	if len(t.Checks) == 0 {
 		return
@@ -25,7 +25,7 @@ func (v *validation) checks(t *model.FieldType, value starlark.Value, path strin
 	}
 }
 
-// rules asks the constraints over several fields, once each field by itself is good.
+// rules evaluates the multi-field constraints. Each field must already be valid.
 func (v *validation) rules(rules []model.Rule, fields map[string]starlark.Value, path string) {
 	if len(rules) == 0 {
 		return
@@ -47,7 +47,7 @@ func (v *validation) rules(rules []model.Rule, fields map[string]starlark.Value,
 	}
 }
 
-// shown is the values that a rule concerns: "fifo=False, queue_name='a.fifo'".
+// shown formats the values that a rule concerns, such as "fifo=False, queue_name='a.fifo'".
 func (v *validation) shown(names []string, fields map[string]starlark.Value) string {
 	texts := make([]string, len(names))
 	for i, name := range names {

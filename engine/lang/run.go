@@ -12,8 +12,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// evaluation is one run of a config. Nothing of it outlives the run but what its
-// registry recorded.
+// evaluation is the state of one run of a config. Only the declarations in its registry outlive it.
 type evaluation struct {
 	options Options
 	meter   *py.Meter
@@ -36,7 +35,7 @@ type evaluation struct {
 	selected []string
 	warnings []string
 	warned   map[string]bool
-	decided  map[star.Position]bool // where a handle was asked what it cannot tell
+	decided  map[star.Position]bool // positions that already have a HandleDecides warning
 	thread   *starlark.Thread       // that runs now
 	// diagnostics are the warnings with their places.
 	diagnostics []model.Diagnostic
@@ -87,7 +86,7 @@ func (ev *evaluation) finish() error {
 	return nil
 }
 
-// languageBuiltins are the names a config has without importing them (lang.md §8).
+// languageBuiltins returns the names a config has without importing them (lang.md §8).
 func (ev *evaluation) languageBuiltins() starlark.StringDict {
 	d := py.Builtins()
 	maps.Copy(d, py.Helpers())
@@ -98,9 +97,8 @@ func (ev *evaluation) languageBuiltins() starlark.StringDict {
 
 type intrinsic = func(t *starlark.Thread, args starlark.Tuple) (starlark.Value, error)
 
-// predeclared is everything that a lowered file may name: the builtins of the language,
-// and the functions that package lower calls. in is the module of the file, nil for the
-// config.
+// predeclared returns the names available to a lowered file: the language's builtins and the intrinsics that package
+// lower calls. in is the file's module, or nil for the config.
 func (ev *evaluation) predeclared(in *codeModule) starlark.StringDict {
 	intrinsics := ev.intrinsics(in)
 	maps.Copy(intrinsics, ev.componentIntrinsics(in))
@@ -113,7 +111,7 @@ func (ev *evaluation) predeclared(in *codeModule) starlark.StringDict {
 	return d
 }
 
-// intrinsics are what package lower calls and works on the run.
+// intrinsics returns the intrinsics that depend on the evaluation.
 func (ev *evaluation) intrinsics(in *codeModule) map[string]intrinsic {
 	return map[string]intrinsic{
 		lower.Undefined: func(t *starlark.Thread, args starlark.Tuple) (starlark.Value, error) {
@@ -177,7 +175,7 @@ func integer(v starlark.Value) int {
 	return int(n)
 }
 
-// tupleOf is the elements of a list or tuple.
+// tupleOf returns the elements of a list or tuple.
 func tupleOf(v starlark.Value) starlark.Tuple {
 	switch v := v.(type) {
 	case starlark.Tuple:

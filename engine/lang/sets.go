@@ -8,7 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lang/py"
 )
 
-// items is the elements of an iterable, sets in their order, in a slice of its own.
+// items returns the elements of an iterable in a new slice. A set yields them in its defined order.
 func items(t *starlark.Thread, v starlark.Value) ([]starlark.Value, error) {
 	elements, err := py.Chain(t, v)
 	if err != nil {
@@ -17,8 +17,7 @@ func items(t *starlark.Thread, v starlark.Value) ([]starlark.Value, error) {
 	return append([]starlark.Value(nil), elements...), nil
 }
 
-// listable reports whether a list can be made of v: of whatever can be walked, but a
-// text and a dict.
+// listable reports whether v can be converted to a list field. Strings and dicts cannot.
 func listable(v starlark.Value) bool {
 	switch v.(type) {
 	case *starlark.List, starlark.Tuple, *starlark.Set, *py.FrozenSet, *py.View, *py.Range, *py.Iterator:
@@ -27,8 +26,8 @@ func listable(v starlark.Value) bool {
 	return false
 }
 
-// withoutSets is v with every set in it, at any depth of lists, tuples and dict
-// values, as a list in the set's order (§5.7). What holds no set is shared.
+// withoutSets returns v with every set in it converted to a list in the set's order (§5.7), at any depth of lists,
+// tuples and dict values. Parts without sets are shared.
 func withoutSets(t *starlark.Thread, v starlark.Value) (starlark.Value, error) {
 	if !holdsSet(v) {
 		return v, nil
@@ -97,8 +96,8 @@ func holdsSet(v starlark.Value) bool {
 	return false
 }
 
-// anyItem reports whether a value of a dict is such. It stands by itself because a walk
-// over a dict costs whoever holds it, and most values are no dicts.
+// anyItem reports whether any value of d satisfies is. It is a separate function so that callers pay the overhead of
+// the dict iterator only when they have a dict.
 func anyItem(d *starlark.Dict, is func(starlark.Value) bool) bool {
 	for _, item := range d.Entries() {
 		if is(item) {

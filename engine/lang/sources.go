@@ -16,8 +16,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// sources works out what paths of the config stand for. What a path was once in an
-// evaluation it stays, so that a loop reads nothing twice.
+// sources computes the digests of paths named in a config. Results are cached, so a path is read only once per
+// evaluation.
 type sources struct {
 	reader *sourcetree.Reader // nil = there is no tree
 	known  map[fillKey]filling
@@ -44,7 +44,7 @@ func newSources(tree fs.FS) *sources {
 
 var errNoTree = errors.New("the config came without a source tree")
 
-// filling is the value of a field that is worked out from a path.
+// filling returns the value of a field that is computed from a path.
 func (s *sources) filling(m *py.Meter, kind model.FillKind, path string) (starlark.Value, error) {
 	if s.reader == nil {
 		return nil, errNoTree
@@ -82,7 +82,7 @@ func (s *sources) read(ctx context.Context, kind model.FillKind, path string) (f
 
 func digestOf(sum []byte) filling { return filling{digest: hex.EncodeToString(sum)} }
 
-// manifestValue is a manifest as the dict of a field.
+// manifestValue returns a manifest as the dict of a field.
 func manifestValue(m *py.Meter, manifest map[string]string) (starlark.Value, error) {
 	if err := m.Alloc(int64(len(manifest)) * (2*valueBytes + sha256.Size*2)); err != nil {
 		return nil, err
@@ -94,7 +94,7 @@ func manifestValue(m *py.Meter, manifest map[string]string) (starlark.Value, err
 	return d, nil
 }
 
-// unlessInterrupted tells the end of the evaluation from an error of the tree.
+// unlessInterrupted returns an interruption error if ctx is done, and err otherwise.
 func unlessInterrupted(ctx context.Context, err error) error {
 	if ctx.Err() == nil {
 		return err
@@ -113,7 +113,7 @@ func newModuleReader(tree fs.FS) *sourcetree.Reader {
 	return &sourcetree.Reader{Tree: tree, Limits: sourcetree.Limits{TextBytes: maxModule, TotalBytes: 4 << 20, TotalFiles: 1000}}
 }
 
-// moduleText pays for a module's text and its parsing, and reads it.
+// moduleText reads a module and charges for its text and parsing.
 func moduleText(m *py.Meter, r *sourcetree.Reader, path string) (string, error) {
 	content, err := r.Text(m.Context(), path)
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// ambient is what the open stacks and regions give to the resources declared inside
-// of them. It is dynamic: a function called inside a stack declares into it.
+// ambient holds the defaults that open stacks and regions apply to resources. It is dynamically scoped: a function
+// called inside a stack declares into that stack.
 type ambient struct {
 	stack  string
 	tags   *starlark.Dict // never changed once set; nil = none
@@ -21,7 +21,7 @@ type ambient struct {
 	scope  string         // of the components being made: "outer-inner"; "" = none
 }
 
-// environment is the name of the one whose object opened the stack; "" without one.
+// environment returns the name of the environment that the stack was opened with, or "".
 func (a *ambient) environment() string {
 	if a.config == nil {
 		return ""
@@ -29,8 +29,7 @@ func (a *ambient) environment() string {
 	return a.config.name
 }
 
-// manager is what a with statement can open. Entering changes the ambient values;
-// leaving puts the former ones back.
+// manager is a context manager for the with statement. Entering changes the ambient values and leaving restores them.
 type manager interface {
 	starlark.Value
 	enter(a ambient) (inner ambient, bound starlark.Value, err error)
@@ -79,7 +78,7 @@ func (s *stack) enter(a ambient) (ambient, starlark.Value, error) { //nolint:unp
 		tags:   overlay(a.tags, s.tags),
 		region: s.region,
 		prefix: s.prefix,
-		config: s.config, // replaced also by none
+		config: s.config, // not inherited, even if nil
 		scope:  a.scope,
 	}
 	if inner.prefix == nil {
@@ -100,7 +99,7 @@ func tagsDict(tags map[string]string) *starlark.Dict {
 	return dict
 }
 
-// payOverlay takes the cost of an overlay.
+// payOverlay charges for a call of overlay.
 func payOverlay(m *py.Meter, base, top *starlark.Dict) error {
 	n := int64(0)
 	for _, d := range []*starlark.Dict{base, top} {
@@ -115,7 +114,7 @@ func payOverlay(m *py.Meter, base, top *starlark.Dict) error {
 	return m.Reserve(tableBytes + 2*valueBytes*n)
 }
 
-// overlay is base with the entries of top over it, base's keys first.
+// overlay returns base with the entries of top over it, base's keys first.
 func overlay(base, top *starlark.Dict) *starlark.Dict {
 	if base == nil || base.Len() == 0 {
 		return top
@@ -126,7 +125,7 @@ func overlay(base, top *starlark.Dict) *starlark.Dict {
 	out := starlark.NewDict(base.Len() + top.Len())
 	for _, d := range []*starlark.Dict{base, top} {
 		for k, v := range d.Entries() {
-			_ = out.SetKey(k, v) // the keys were keys already
+			_ = out.SetKey(k, v) // cannot fail: k is already a dict key
 		}
 	}
 	return out
@@ -152,7 +151,7 @@ func (s *stack) AttrNames() []string {
 	return []string{"config", "name", "name_prefix", "region", "tags"}
 }
 
-// copyDict is a dict that the config may change; nil gives an empty one.
+// copyDict returns a dict that the config may change; nil gives an empty one.
 func copyDict(d *starlark.Dict) *starlark.Dict {
 	if d == nil {
 		return new(starlark.Dict)
@@ -222,7 +221,7 @@ func (s *stack) noRegion() error {
 	return registryErrorf("stack '%s' has no region; pass region= or an environment that sets one with config=", s.name)
 }
 
-// fromConfig takes what the environment says of a stack.
+// fromConfig copies the region, tags and name prefix from an environment.
 func (s *stack) fromConfig(v starlark.Value) error {
 	if v == nil || v == starlark.None {
 		return nil
@@ -289,7 +288,7 @@ func newRegion(_ *starlark.Thread, args starlark.Tuple, kwargs []starlark.Tuple)
 	return &regionBlock{region: string(name)}, nil
 }
 
-// stackNames is the part of atlantide.core that reads or changes the ambient values.
+// stackNames returns the part of atlantide.core that reads or changes the ambient values.
 func (ev *evaluation) stackNames() starlark.StringDict {
 	reader := func(name string, read func() starlark.Value) starlark.Value {
 		return py.NewNative(name, func(t *starlark.Thread, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {

@@ -6,7 +6,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lang/py"
 )
 
-// stackReference is StackReference(stack): the way to the outputs of a stack.
+// stackReference is StackReference(stack), which gives access to a stack's outputs.
 type stackReference struct {
 	object
 	stack string

@@ -11,7 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// maxWarnings bounds what a loop can say.
+// maxWarnings limits the warnings of one evaluation, since a loop can produce any number.
 const maxWarnings = 100
 
 func (ev *evaluation) warn(d model.Diagnostic) {
@@ -37,8 +37,7 @@ func (ev *evaluation) warnHandle(t *starlark.Thread, v starlark.Value) {
 	}
 }
 
-// warnIgnored notes what ignore_changes names and the type has not: it ignores nothing,
-// and the author believes that it does.
+// warnIgnored warns about names in ignore_changes that are not fields of the type, and so have no effect.
 func (c *resourceClass) warnIgnored(t *starlark.Thread, l *lifecycle) {
 	for _, name := range l.ignoreChanges {
 		if len(c.ev.warnings) >= maxWarnings {
@@ -54,9 +53,8 @@ func (c *resourceClass) warnIgnored(t *starlark.Thread, l *lifecycle) {
 	}
 }
 
-// warnRebound notes a compound assignment that changes less than it does in Python: it
-// gives the function a value of its own, and the list, set or dict that the caller passed,
-// or the outer name, stays as it was.
+// warnRebound warns about a compound assignment that only rebinds a local name. Unlike in Python, the caller's list,
+// set or dict, or the outer variable, stays unchanged.
 func (ev *evaluation) warnRebound(t *starlark.Thread, old starlark.Value, name, op string, param bool) {
 	form := name + " " + op + " ..."
 	switch old.(type) {
@@ -68,7 +66,7 @@ func (ev *evaluation) warnRebound(t *starlark.Thread, old starlark.Value, name, 
 		form = name + " " + op + " {...}"
 	default:
 		if param {
-			return // an argument that cannot change is the function's own in Python as well
+			return // an immutable argument behaves the same in Python
 		}
 	}
 	whose := "the outer '" + name + "' stays as it is"
@@ -79,10 +77,10 @@ func (ev *evaluation) warnRebound(t *starlark.Thread, old starlark.Value, name, 
 		"'"+name+" "+op+"=' makes a new value for the name in this function; "+whose, "write 'return "+form+"' and assign the result where the function is called")
 }
 
-// hintDecide is what to decide by instead of a handle.
+// hintDecide suggests what to branch on instead of a handle.
 const hintDecide = "decide by an input or an environment's variable; whether it was given at all, '== None' tells"
 
-// warnTruth answers for a handle whether it is true, and notes that this was asked.
+// warnTruth warns that a handle was used as a condition, and returns true.
 func warnTruth(h handle) starlark.Bool {
 	ev := h.of()
 	if ev == nil || ev.thread == nil || len(ev.warnings) >= maxWarnings {
@@ -92,9 +90,8 @@ func warnTruth(h handle) starlark.Bool {
 	return true
 }
 
-// compared is the outcome of ==, != or a membership test. A handle that was compared with
-// something known differs from it whatever its value will be; that it is not None is
-// right.
+// compared returns outcome, the result of ==, != or a membership test. It warns if a handle was compared with a known
+// value, because they are unequal whatever the handle resolves to. Comparing with None is fine.
 func compared(t *starlark.Thread, op string, x, y, outcome starlark.Value) starlark.Value {
 	if ev := deciding(op, x, y); ev != nil && len(ev.warnings) < maxWarnings && outcome == starlark.Bool(op == "!=" || op == "not in") {
 		ev.warnDecides(t, "a handle compared by '"+op+"' differs from every known value; its own is known at apply only")
@@ -105,7 +102,7 @@ func compared(t *starlark.Thread, op string, x, y, outcome starlark.Value) starl
 // maxSearched bounds the elements among which handles are looked for.
 const maxSearched = 16
 
-// deciding is the run of the handle, when one is compared with a value that is known.
+// deciding returns the handle's evaluation if a handle is compared with a known value, and nil otherwise.
 func deciding(op string, x, y starlark.Value) *evaluation {
 	if op == "in" || op == "not in" {
 		return decidingMember(x, y)
@@ -121,8 +118,8 @@ func deciding(op string, x, y starlark.Value) *evaluation {
 	}
 }
 
-// decidingMember is for a handle that is looked for in a list of known values, and for a
-// known value in a list of handles. A handle among handles is a question of which.
+// decidingMember is deciding for membership tests: a handle among known values, or a known value among handles. Looking
+// for a handle among handles is legitimate.
 func decidingMember(x, y starlark.Value) *evaluation {
 	items := listed(y)
 	if items == nil || isKnownAbsent(x) {
@@ -154,13 +151,13 @@ func listed(v starlark.Value) starlark.Indexable {
 	return nil
 }
 
-// isKnownAbsent is for the values that no handle ever becomes.
+// isKnownAbsent reports whether v is None or UNSET, with which a handle can be compared meaningfully.
 func isKnownAbsent(v starlark.Value) bool {
 	_, isUnset := v.(unsetField)
 	return v == starlark.None || isUnset
 }
 
-// anyHandle is isHandle at the price of a switch: every comparison asks.
+// anyHandle is a faster isHandle, for use in every comparison.
 func anyHandle(v starlark.Value) bool {
 	switch v.(type) {
 	case ref, secretRef, stackOutputRef, *transform:
@@ -169,7 +166,7 @@ func anyHandle(v starlark.Value) bool {
 	return false
 }
 
-// warnDecides warns once a place.
+// warnDecides emits a HandleDecides warning, once per position.
 func (ev *evaluation) warnDecides(t *starlark.Thread, message string) {
 	pos := runningAt(t)
 	if ev.decided[pos] {
@@ -185,7 +182,7 @@ func (ev *evaluation) warnAt(pos star.Position, code model.Kind, message, hint s
 	ev.warn(model.Diagnostic{Place: at.Extended(), Code: code, Severity: model.SeverityWarning, Message: message, Hint: hint})
 }
 
-// runningAt is the innermost place of the text that runs.
+// runningAt returns the innermost source position that t is executing.
 func runningAt(t *starlark.Thread) star.Position {
 	var pos star.Position
 	for i := range t.CallStackDepth() {

@@ -1,9 +1,8 @@
-// Package check refuses what Atlas-lang leaves out of Python (lang.md §3): it walks
-// the tree once, dead code included, and lists every violation with its place and,
-// where there is one, what to write instead.
+// Package check rejects the Python constructs that Atlas-lang omits (lang.md §3). It walks the tree once, including
+// dead code, and lists every violation with its position and, where possible, a hint.
 //
-// It must never know a value, evaluate anything, or load a module: what only a run can
-// tell (an unknown name, a missing export) is left to the run.
+// It must never know a value, evaluate anything or load a module. Unknown names and missing exports are detected at run
+// time.
 package check
 
 import (
@@ -27,19 +26,18 @@ func Check(m *syntax.Module, o Options) []*model.Error {
 	return c.found
 }
 
-// Options says what surrounds the config.
+// Options configures Check.
 type Options struct {
 	Filename string
-	// Component admits the component dialect (lang.md 13.3a): what it has beyond the
-	// language is in component.go. Its violations are ComponentErrors that name the file.
+	// Component enables the component dialect (lang.md 13.3a); see component.go. Violations are then ComponentErrors
+	// that name the file.
 	Component bool
 	// Modules reports whether an installed plugin declares this module; nil means
 	// that there are none.
 	Modules func(module string) bool
 }
 
-// maxViolations bounds the report on a hostile text; the walk is in source order, so
-// what is left out comes later.
+// maxViolations limits the report for hostile input. The walk is in source order, so the earliest violations are kept.
 const maxViolations = 1000
 
 type checker struct {
@@ -49,7 +47,7 @@ type checker struct {
 	method  method // that is being checked
 }
 
-// place is what surrounds a statement.
+// place is the syntactic context of a statement.
 type place struct {
 	module   bool // directly in the module, not in a block
 	function bool // inside a def

@@ -6,20 +6,19 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lang/syntax"
 )
 
-// What the component dialect has beyond the language (lang.md 13.3a): classes with
-// methods, attributes of self, raise, keyword-only parameters, annotations that are
-// never looked at, relative imports, __future__ and __all__.
+// This file checks the additions of the component dialect (lang.md 13.3a): classes with methods, attributes of self,
+// raise, keyword-only parameters, ignored annotations, relative imports, __future__ and __all__.
 
-// method is what surrounds an expression within a class.
+// method is the context of an expression inside a class.
 type method struct {
 	self    string // the first parameter; "" outside of a method
 	init    bool   // __init__ itself
-	closure bool   // in a function, lambda or comprehension of its own: self can be read alone
+	closure bool   // in a nested function, lambda or comprehension, where self is read-only
 }
 
 func (m method) nested() method { m.closure = true; return m }
 
-// within makes m the surrounding until the returned function is called.
+// within sets the method context to m until leave is called.
 func (c *checker) within(m method) (leave func()) {
 	outer := c.method
 	c.method = m
@@ -41,8 +40,7 @@ func (c *checker) ownAttribute(e *syntax.Attribute) bool {
 	return true
 }
 
-// componentClass admits a class of a component. The header's first fault is reported; a
-// class with a faulty header has no body worth checking.
+// componentClass checks a component class. If the header is invalid, it reports the first problem and skips the body.
 func (c *checker) componentClass(s *syntax.ClassDef, in place) {
 	before := len(c.found)
 	switch {
@@ -129,8 +127,7 @@ func decorated(s *syntax.FunctionDef, by string) bool {
 	return len(s.Decorators) == 1 && isName(s.Decorators[0], by)
 }
 
-// superInit is the call in the statement "super().__init__(…)" of an __init__, nil for
-// anything else.
+// superInit returns the call in the statement "super().__init__(…)" of an __init__, nil for anything else.
 func (c *checker) superInit(e syntax.Expr) *syntax.Call {
 	call, ok := e.(*syntax.Call)
 	if !ok || c.method.self == "" || !c.method.init || c.method.closure || !syntax.IsSuperInit(call) {
@@ -173,8 +170,8 @@ func isStarred(e syntax.Expr) bool {
 	return ok
 }
 
-// importWithin admits relative imports, private names included, and the one feature of
-// __future__ that changes nothing here. Where they lead is known at run time.
+// importWithin checks a relative import, which may name private names, or "from __future__ import annotations", which
+// has no effect. The target is resolved at run time.
 func (c *checker) importWithin(s *syntax.ImportFrom, module string) {
 	for segment := range strings.SplitSeq(s.Module, ".") {
 		if s.Level > 0 && strings.HasPrefix(segment, "__") {

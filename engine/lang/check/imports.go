@@ -57,14 +57,12 @@ func (c *checker) refuseModule(at syntax.Pos, module string) {
 	c.refuse(at, hint, "cannot import from '%s'; a config may import from %s", module, strings.Join(importablePackages, ", "))
 }
 
-// ownComponent reports whether a module is spelt as a file of the project would be in
-// Python: relative, or from the folder of the components.
+// ownComponent reports whether module looks like a Python import of a project file: relative, or below components.
 func ownComponent(module string) bool {
 	return strings.HasPrefix(module, ".") || within(module, "components")
 }
 
-// misspelt is a module whose package is near one that can be imported, with that one's
-// name; "" for any other.
+// misspelt returns module with its package corrected to a similar importable one, or "" if there is none.
 func misspelt(module string) string {
 	parts := strings.SplitN(module, ".", 3)
 	if len(parts) < 2 {

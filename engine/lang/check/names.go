@@ -46,7 +46,7 @@ var forbiddenNames = map[string]string{
 	"breakpoint": "there is no debugger",
 }
 
-// attribute refuses attributes that reach behind a value (lang.md 3.3).
+// attribute rejects attributes that expose a value's internals (lang.md 3.3).
 func (c *checker) attribute(e *syntax.Attribute) {
 	switch name := e.Name; {
 	case strings.HasPrefix(name, "__"):
@@ -68,7 +68,7 @@ var modelAttributes = words("", `construct from_orm model_computed_fields model_
 	model_parametrized_name model_post_init model_rebuild model_validate model_validate_json
 	model_validate_strings parse_file parse_obj parse_raw schema_json update_forward_refs`)
 
-// internalAttributes are exactly these, so that an author's own co_owner is fine.
+// internalAttributes lists exact names instead of prefixes, so that a name like co_owner is allowed.
 var internalAttributes = union(
 	words("gi_", "code frame running suspended yieldfrom"),
 	words("cr_", "await code frame origin running suspended"),

@@ -7,9 +7,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lang/syntax"
 )
 
-// class admits the one form a class may have: an EnvSchema at module level whose body
-// is annotated fields (lang.md 3.5). The header's first fault is reported; a class with
-// a faulty header has no body worth checking.
+// class checks a class. In a config it must be an EnvSchema at module level with only annotated fields (lang.md 3.5).
+// If the header is invalid, it reports the first problem and skips the body.
 func (c *checker) class(s *syntax.ClassDef, in place) {
 	if c.options.Component && (len(s.Bases) != 1 || !isName(s.Bases[0], "EnvSchema")) {
 		c.componentClass(s, in)
@@ -125,7 +124,7 @@ func (c *checker) field(class *syntax.ClassDef, s *syntax.AnnAssign, fields map[
 
 var fieldTypes = []string{"bool", "dict", "float", "int", "list", "str"}
 
-// fieldType admits one of fieldTypes, spelled as such, or that "| None".
+// fieldType accepts a name in fieldTypes, optionally followed by "| None".
 func (c *checker) fieldType(class *syntax.ClassDef, field string, annotation syntax.Expr) {
 	refuse := func(hint, why string) {
 		c.refuse(annotation.Start(), hint, "field '%s' of class '%s': %s", field, class.Name, why)

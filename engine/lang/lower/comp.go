@@ -6,10 +6,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lang/syntax"
 )
 
-// comprehension lowers to a list of what elt lowers to.
+// comprehension lowers a comprehension to a list of elt.
 //
-// Each round has a scope of its own (LX-4): an expression that makes a closure is
-// wrapped in a lambda over the variables bound so far, called once per round.
+// Each iteration has its own scope (LX-4): an expression that creates a closure is wrapped in a lambda over the
+// variables bound so far, which is called once per iteration.
 func (l *lowerer) comprehension(p syntax.Pos, gens []syntax.Comprehension, elt func() star.Expr) star.Expr {
 	out := &star.Comprehension{Lbrack: l.pos(p)}
 	first := l.expr(gens[0].Iter) // belongs to the enclosing scope
@@ -39,7 +39,7 @@ type comp struct {
 	bound []string // lowered names bound so far
 }
 
-// fresh lowers an expression of the current round.
+// fresh lowers an expression so that its closures capture the current iteration's variables.
 func (c *comp) fresh(p syntax.Pos, lower func() star.Expr) star.Expr {
 	before, nodes := c.closures, c.nodes
 	x := lower()
@@ -71,8 +71,7 @@ func (c *comp) clause(p syntax.Pos, vars, iter star.Expr) {
 	c.out.Clauses = append(c.out.Clauses, &star.ForClause{For: c.pos(p), Vars: vars, X: iter})
 }
 
-// declare gives a target a name that nothing else has, so that neither an outer
-// variable nor a later clause of the same name is in its way.
+// declare gives a target a unique name, so that it cannot collide with an outer variable or a later clause.
 func (c *comp) declare(n *syntax.Name) *star.Ident {
 	v := &variable{name: n.Name, lowered: n.Name + c.temp()}
 	c.scope.vars[n.Name] = v
@@ -80,7 +79,7 @@ func (c *comp) declare(n *syntax.Name) *star.Ident {
 	return c.ident(n.Pos, v.lowered)
 }
 
-// bindTo binds a value that is at hand: a clause over a list of one.
+// bindTo binds value to target, using a for clause over a one-element list.
 func (c *comp) bindTo(target syntax.Expr, value star.Expr) {
 	p := target.Start()
 	once := func(vars, x star.Expr) { c.clause(p, vars, c.list(p, []star.Expr{x})) }

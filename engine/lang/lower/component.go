@@ -14,14 +14,13 @@ const (
 	MemberStatic   = "static"
 )
 
-// method is what a statement in a method may refer to beside its variables.
+// method identifies the class and self parameter of the method being lowered.
 type method struct {
 	class string // the global that holds the class, whatever its name is bound to
 	self  string
 }
 
-// component lowers a class of a component: its members become globals that nothing in
-// the module can name, and the class is made of them.
+// component lowers a component class. Its members become hidden globals, from which the class is built.
 func (l *lowerer) component(s *syntax.ClassDef) []star.Stmt {
 	module := l.scope
 	global := func(p syntax.Pos, name string) *star.Ident {
@@ -85,7 +84,7 @@ func memberKind(m *syntax.FunctionDef) string {
 	return MemberProperty
 }
 
-// super is the __init__ of the base of the class that the method stands in.
+// super lowers super().__init__ for the enclosing class.
 func (l *lowerer) super(e *syntax.Attribute) star.Expr {
 	return l.call(e.Pos, Super, l.ident(e.Pos, l.method.class), l.read(e.Pos, l.method.self))
 }

@@ -46,12 +46,12 @@ func (l *lowerer) lambda(e *syntax.Lambda) star.Expr {
 	return out
 }
 
-// smallFrame is how many slots a frame has that is not accounted for: a call pays for
-// it, and calls are bounded.
+// smallFrame is the largest frame, in slots, that is not charged separately. The cost of the call covers it, and call
+// depth is limited.
 const smallFrame = 256
 
-// framed is an expression, the body of a lambda, that asks for the lambda's frame first.
-// A body of so many nodes needs no more slots.
+// framed wraps a lambda's body so that it first charges for a large frame. The body's node count is an upper bound for
+// slots.
 func (l *lowerer) framed(p syntax.Pos, slots int, held bool, body star.Expr) star.Expr {
 	if slots <= smallFrame {
 		return body
@@ -88,8 +88,7 @@ func (l *lowerer) params(params []syntax.Param) {
 	}
 }
 
-// class lowers a class, whose shape check has verified. The base is looked at first,
-// then the fields' defaults in order.
+// class lowers a class that package check has validated. The base is evaluated first, then the field defaults in order.
 func (l *lowerer) class(s *syntax.ClassDef) []star.Stmt {
 	if n, ok := s.Bases[0].(*syntax.Name); !ok || n.Name != schemaBase {
 		return l.component(s)

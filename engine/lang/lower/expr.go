@@ -101,7 +101,7 @@ func (l *lowerer) constant(e *syntax.Constant) star.Expr {
 	return l.ident(e.Pos, "None")
 }
 
-// joined lowers an f-string. Its parts travel as a list: a call has a limit.
+// joined lowers an f-string. The parts are passed as a list because Starlark limits the number of arguments.
 func (l *lowerer) joined(e *syntax.JoinedStr) star.Expr {
 	parts := make([]star.Expr, 0, len(e.Parts))
 	for _, part := range e.Parts {
@@ -144,9 +144,8 @@ func (l *lowerer) boolOp(p syntax.Pos, op string, values []star.Expr) star.Expr 
 	}
 }
 
-// comparison evaluates every operand of a chain once and stops at the first false
-// link. An operand that may be read twice needs no name; any other one is bound as
-// the parameter of a lambda that is called at once.
+// comparison lowers a comparison chain, which evaluates each operand once and stops at the first false link. An operand
+// that is not safe to evaluate twice is bound as the parameter of an immediately called lambda.
 func (l *lowerer) comparison(e *syntax.Compare) star.Expr {
 	return l.link(e, 0, l.expr(e.Left))
 }
@@ -180,7 +179,7 @@ func repeatable(e syntax.Expr) bool {
 	return false
 }
 
-// immediate is a lambda called where it stands.
+// immediate returns an immediately called lambda.
 func (l *lowerer) immediate(p syntax.Pos, params []star.Expr, body star.Expr, args []star.Expr) star.Expr {
 	return &star.CallExpr{
 		Fn:     &star.LambdaExpr{Lambda: l.pos(p), Params: params, Body: body},
@@ -208,7 +207,7 @@ func (l *lowerer) callExpr(e *syntax.Call) star.Expr {
 	return l.call(e.Pos, Call, args...)
 }
 
-// apply keeps the order of evaluation, which Starlark's own "*args" would not.
+// apply lowers a call with starred or many arguments. Unlike Starlark's "*args", it preserves the order of evaluation.
 func (l *lowerer) apply(e *syntax.Call, f star.Expr) star.Expr {
 	var parts, run []star.Expr
 	flush := func() {

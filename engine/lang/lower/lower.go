@@ -1,9 +1,9 @@
-// Package lower turns the tree of a config into the syntax tree of go.starlark.net.
+// Package lower translates the syntax tree of a config into that of go.starlark.net.
 //
-// It is the only package that knows both trees. Everything that has a meaning of its
-// own in Python (operators, attributes, subscripts, iteration, calls, displays) becomes
-// a call of a predeclared name that starts with "%" and that the runner supplies; what
-// is left to Starlark is control flow, frames and closures. It must never know a value.
+// It is the only package that knows both trees. Every construct with Python-specific semantics (operators, attributes,
+// subscripts, iteration, calls, displays) becomes a call of an intrinsic: a predeclared name that starts with "%" and
+// that package lang supplies. Starlark handles only control flow, frames and closures. The package must never know a
+// value.
 package lower
 
 import (
@@ -14,19 +14,19 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lang/syntax"
 )
 
-// Names that a lowered file calls. No name of a config can begin with "%".
-// Operators are called by Binary, Unary and Compare of their text.
+// Intrinsics that a lowered file calls. No name in a config can start with "%". Binary, Unary and Compare return the
+// names for operators.
 const (
 	Undefined = "%undefined" // (name): a name that is bound nowhere
-	Made      = "%made"      // (v): v, a list, tuple or function that the interpreter made
-	Frame     = "%frame"     // (slots, held): True, when the frame of so many slots may be had
+	Made      = "%made"      // (v): charges for a new list, tuple or function and returns it
+	Frame     = "%frame"     // (slots, held): charges for a frame and returns True
 	Unset     = "%unset"     // value of a local that was not assigned yet
 	IsSet     = "%isset"     // (v): v is not Unset
 	Builtin   = "%builtin"   // (name): the builtin of that name
 	GetAttr   = "%getattr"   // (x, name)
 	GetItem   = "%getitem"   // (x, key)
 	Store     = "%store"     // (value, x, key): x[key] = value
-	Rebind    = "%rebind"    // (x, name, op, param, own): x, which a compound assignment to name reads; param: from the caller, if it is; own: whether the function had assigned name itself
+	Rebind    = "%rebind"    // (x, name, op, param, own): returns x, the old value in a compound assignment; param: name is a parameter; own: the function has assigned it
 	Slice     = "%slice"     // (lower, upper, step)
 	Iter      = "%iter"      // (x): what a for statement walks
 	Collect   = "%collect"   // (x): what a comprehension walks
@@ -59,30 +59,28 @@ var (
 	CompareOps = []string{"<", "<=", ">", ">=", "==", "!=", "in", "not in", "is", "is not"}
 )
 
-// Binary is the name of a binary operator's function.
+// Binary returns the name of a binary operator's function.
 func Binary(op string) string { return "%binary " + op }
 
-// Unary is the name of a unary operator's function.
+// Unary returns the name of a unary operator's function.
 func Unary(op string) string { return "%unary " + op }
 
-// Compare is the name of a comparison's function.
+// Compare returns the name of a comparison's function.
 func Compare(op string) string { return "%compare " + op }
 
-// Options are the dialect that a lowered file is compiled with.
+// options is the Starlark dialect of a lowered file.
 var options = star.FileOptions{Set: true, TopLevelControl: true, GlobalReassign: true, Recursion: true}
 
 // maxArgs is how many positional or keyword arguments a Starlark call may have;
 // a longer call goes through Apply.
 const maxArgs = 250
 
-// NodeBytes is what a node of a lowered file takes until it runs, as tree and as code,
-// what it was lowered from included.
+// NodeBytes is the memory cost of one lowered node, including its source node and its bytecode.
 const NodeBytes = 256
 
-// File lowers a module that check has admitted to so many nodes. builtin reports whether
-// a name that the module does not assign has a meaning of its own. A module may lower to
-// far more than it looks like, a return within many managers for one: ok is false when
-// it comes to more than limit.
+// File lowers a checked module and returns the number of nodes produced. builtin reports whether a name is predeclared.
+// The result can be much larger than the source, for example for a return inside many with blocks; ok is false if it
+// exceeds limit nodes.
 func File(m *syntax.Module, filename string, builtin func(name string) bool, limit int) (file *star.File, nodes int, ok bool) {
 	l := &lowerer{file: filename, builtin: builtin, limit: limit}
 	defer func() {
@@ -102,7 +100,7 @@ func File(m *syntax.Module, filename string, builtin func(name string) bool, lim
 	return file, l.nodes, true
 }
 
-// tooLarge travels by panic to File.
+// tooLarge is the panic value that File recovers when the node limit is exceeded.
 type tooLarge struct{}
 
 type lowerer struct {
@@ -118,7 +116,7 @@ type lowerer struct {
 	method   method
 }
 
-// frame is what break, continue and return must undo, per function.
+// frame tracks the open context managers and loops of a function, which break, continue and return must unwind.
 type frame struct {
 	managers []string // temporaries of the open managers, innermost last
 	loops    []loop
@@ -129,9 +127,8 @@ type loop struct {
 	managers int    // how many managers were open outside of the loop
 }
 
-// prologue declares the module's names. A builtin that the module rebinds starts out
-// as that builtin; any other name must be known to Starlark's resolver, which reads a
-// file's top level in order, without being assigned.
+// prologue declares the module's names. A builtin that the module rebinds starts with the builtin's value. Other names
+// are declared without being assigned, because Starlark's resolver reads the top level in order.
 func (l *lowerer) prologue() []star.Stmt {
 	var declared, stmts []star.Stmt
 	for _, v := range l.scope.order {
@@ -147,7 +144,7 @@ func (l *lowerer) prologue() []star.Stmt {
 	return stmts
 }
 
-// temp is a fresh name.
+// temp returns a fresh name.
 func (l *lowerer) temp() string {
 	l.names++
 	return "%t" + strconv.Itoa(l.names)
@@ -159,7 +156,7 @@ func (l *lowerer) count() {
 	}
 }
 
-// pos is the position of a node; every node has one.
+// pos converts a position. Every node needs one, so it also counts the node.
 func (l *lowerer) pos(p syntax.Pos) star.Position {
 	l.count()
 	return star.MakePosition(&l.file, int32(p.Line), int32(p.Col))

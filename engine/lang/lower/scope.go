@@ -6,24 +6,23 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lang/syntax"
 )
 
-// A scope is the names of a module, a function or a comprehension.
+// A scope holds the names of a module, function or comprehension.
 //
-// A function reads an outer name until it has assigned its own (LX-3), which Starlark
-// cannot express: a local is local everywhere. So reads of a local that may still be
-// unassigned test it first and fall back to what the name means outside; such a local
-// starts as Unset and gets a name of its own, lest it hide the outer one.
+// A function reads the outer variable until it assigns its own (LX-3), whereas in Starlark a local is local throughout.
+// A local that may be read before assignment therefore starts as Unset, and each such read falls back to the outer
+// name. The local is renamed so that it does not shadow the outer one.
 type scope struct {
 	kind   scopeKind
 	parent *scope
 	vars   map[string]*variable
 	order  []*variable // in order of declaration
 
-	// Names assigned on every way to the current point, in order of assignment, so
-	// that leaving a branch can take its part back. Functions only.
+	// In a function, the variables that are definitely assigned at this point. trail lists them in order, so that
+	// leaving a branch can undo its assignments.
 	assigned map[*variable]bool
 	trail    []*variable
 
-	free map[*variable]bool // of outer functions, that this one reads
+	free map[*variable]bool // variables of outer functions that this one reads
 }
 
 type scopeKind int
@@ -32,7 +31,7 @@ const (
 	scopeModule scopeKind = iota
 	scopeFunction
 	scopeComprehension
-	scopeClass // of a component: read by its body, not by what is nested in it
+	scopeClass // a component class; visible in its body but not in nested scopes
 )
 
 type variable struct {
@@ -76,15 +75,15 @@ func (s *scope) takeBack(mark int) []*variable {
 	return gone
 }
 
-// bind is the identifier that assigns name in the current function or module.
+// bind returns the identifier that assigns name in the current function or module.
 func (l *lowerer) bind(p syntax.Pos, name string) *star.Ident {
 	v := l.scope.vars[name]
 	l.scope.markAssigned(v)
 	return l.use(p, v)
 }
 
-// capture counts a variable of an outer function as a node of every function through
-// which it comes to the current one: each of them carries it.
+// capture counts a captured variable as one node in each function between its scope and the current one, since each
+// closure carries it.
 func (l *lowerer) capture(from *scope, v *variable) {
 	if from.kind == scopeModule {
 		return
@@ -110,7 +109,7 @@ func (l *lowerer) use(p syntax.Pos, v *variable) *star.Ident {
 	return id
 }
 
-// read is the expression that reads name.
+// read returns the expression that reads name.
 func (l *lowerer) read(p syntax.Pos, name string) star.Expr { return l.readFrom(l.scope, p, name) }
 
 func (l *lowerer) readFrom(s *scope, p syntax.Pos, name string) star.Expr {
@@ -138,8 +137,7 @@ func (l *lowerer) readFrom(s *scope, p syntax.Pos, name string) star.Expr {
 	return l.call(p, Undefined, l.text(p, name))
 }
 
-// settle gives the locals of a finished function their names and returns the
-// statements that its body must begin with.
+// settle renames the possibly unassigned locals of a finished function and returns the statements that initialize them.
 func (l *lowerer) settle() []star.Stmt {
 	var stmts []star.Stmt
 	for _, v := range l.scope.order {

@@ -145,7 +145,7 @@ func unstar(e syntax.Expr) syntax.Expr {
 	return e
 }
 
-// starred is the index of the starred target, or -1.
+// starred returns the index of the starred target, or -1.
 func starred(elts []syntax.Expr) int {
 	for i, e := range elts {
 		if _, ok := e.(*syntax.Starred); ok {
@@ -187,8 +187,8 @@ func (l *lowerer) augAssign(s *syntax.AugAssign) []star.Stmt {
 	}
 }
 
-// rebound reads the name that a compound assignment is to rebind, for a warning where the
-// value may be somebody else's: a parameter's, or that of an outer name.
+// rebound lowers the read of a compound assignment's target. It adds a run-time warning if the value may belong to the
+// caller or an outer scope.
 func (l *lowerer) rebound(s *syntax.AugAssign, n *syntax.Name) star.Expr {
 	old, v := l.read(n.Pos, n.Name), l.scope.vars[n.Name]
 	if l.scope.kind != scopeFunction || v == nil || l.scope.assigned[v] {
@@ -215,7 +215,8 @@ func (l *lowerer) ifStmt(s *syntax.If) ([]star.Stmt, bool) {
 	return []star.Stmt{out}, bodyEnds && elseEnds
 }
 
-// certain is what is assigned after an if: by both branches, or by the one that goes on.
+// certain returns the variables that are definitely assigned after an if: by both branches, or by the only one that
+// falls through.
 func certain(body []*variable, bodyEnds bool, orelse []*variable, elseEnds bool) []*variable {
 	switch {
 	case bodyEnds:
@@ -273,7 +274,7 @@ func (l *lowerer) forStmt(s *syntax.For) []star.Stmt {
 	}
 }
 
-// leave is break or continue: the managers opened inside of the loop are exited first.
+// leave lowers break or continue, first exiting the context managers opened inside the loop.
 func (l *lowerer) leave(p syntax.Pos, t star.Token) []star.Stmt {
 	if len(l.frame.loops) == 0 {
 		return nil // check refuses
@@ -313,8 +314,8 @@ func (l *lowerer) returnStmt(s *syntax.Return) []star.Stmt {
 	return append(out, &star.ReturnStmt{Return: l.pos(s.Pos), Result: value})
 }
 
-// with needs no clean-up on errors: nothing in the language can catch one, and a
-// failed evaluation's context is thrown away with it.
+// with lowers a with statement. It needs no cleanup on errors, because the language cannot catch them and a failed
+// evaluation is discarded.
 func (l *lowerer) with(s *syntax.With) ([]star.Stmt, bool) {
 	depth := len(l.frame.managers)
 	var out []star.Stmt
@@ -341,7 +342,7 @@ func (l *lowerer) with(s *syntax.With) ([]star.Stmt, bool) {
 
 func (l *lowerer) importFrom(s *syntax.ImportFrom) []star.Stmt {
 	if s.Module == "__future__" && s.Level == 0 {
-		return nil // what it changes does not exist here
+		return nil // __future__ imports have no effect
 	}
 	module := strings.Repeat(".", s.Level) + s.Module
 	var out []star.Stmt
