@@ -12,7 +12,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// usage is the room that something takes on the volume.
+// usage is an amount of space on the volume.
 type usage struct {
 	bytes   int64 // contents in whole blocks, and a block for every folder
 	entries int64 // files and folders
@@ -21,11 +21,11 @@ type usage struct {
 func (u usage) plus(v usage) usage  { return usage{u.bytes + v.bytes, u.entries + v.entries} }
 func (u usage) minus(v usage) usage { return usage{u.bytes - v.bytes, u.entries - v.entries} }
 
-// grows reports whether a change takes more of anything.
+// grows reports whether the change adds bytes or entries.
 func (u usage) grows() bool { return u.bytes > 0 || u.entries > 0 }
 
-// block is what a file system gives out at least, and what an empty folder takes: a quota
-// of contents alone would let a namespace fill the volume with folders and empty files.
+// block is the allocation unit, and the size of an empty directory. Counting only contents would let a namespace fill
+// the volume with directories and tiny files.
 const block = 4 << 10
 
 func roomOf(size int64) usage {
@@ -34,10 +34,9 @@ func roomOf(size int64) usage {
 
 var folderRoom = usage{bytes: block, entries: 1}
 
-// accounts keep what each namespace holds below the data root, deleted owners included. A
-// namespace is counted by one walk when it is first written to; after that each write and
-// delete corrects the account of its own owner. What other processes write is learned from
-// the walk before a refusal and from a walk every recount.
+// accounts tracks the disk usage of each namespace below the data root, including deleted owners. A namespace is
+// scanned on its first write; after that, each write or delete updates its owner's entry. Writes of other processes are
+// picked up by a new scan, which runs before any refusal and once the last scan is older than recount.
 type accounts struct {
 	now func() time.Time
 
@@ -46,19 +45,19 @@ type accounts struct {
 	ahead      int64 // bytes that were admitted and are not written yet, of all namespaces
 }
 
-// recount is how long an account is believed without a walk.
+// recount is how long an account is trusted without a new scan.
 const recount = 10 * time.Minute
 
-// account is what one namespace holds. Its fields belong to whoever has the token.
+// account is the usage of one namespace. token is a cancellable lock on the other fields.
 type account struct {
 	token  chan struct{}
 	walked time.Time // zero = never
 	owners map[string]usage
 	total  usage
-	admits map[string]usage // by owner: what it takes at most while it is written to
+	admits map[string]usage // by owner: upper bound of usage during a write in progress
 }
 
-// open returns the account of a namespace with its token; the wait ends with ctx.
+// open locks and returns the account of a namespace. It stops waiting when ctx is done.
 func (a *accounts) open(ctx context.Context, namespace string) (acc *account, closed func(), err error) {
 	a.mu.Lock()
 	if acc = a.namespaces[namespace]; acc == nil {
@@ -78,8 +77,7 @@ func (a *accounts) open(ctx context.Context, namespace string) (acc *account, cl
 	}
 }
 
-// promise adds to the bytes that are admitted and not written yet; a negative one takes
-// off. It returns what was promised before.
+// promise adjusts the number of bytes that are admitted but not yet written, and returns the previous number.
 func (a *accounts) promise(bytes int64) (before int64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -88,7 +86,7 @@ func (a *accounts) promise(bytes int64) (before int64) {
 	return before
 }
 
-// set corrects what an owner takes.
+// set replaces the usage of an owner.
 func (acc *account) set(owner string, u usage) {
 	acc.total = acc.total.plus(u.minus(acc.owners[owner]))
 	if acc.owners[owner] = u; u == (usage{}) {
@@ -96,8 +94,7 @@ func (acc *account) set(owner string, u usage) {
 	}
 }
 
-// count replaces the account by what a walk finds. What is being written counts as
-// written.
+// count rebuilds the account by scanning root. Writes in progress count as complete.
 func (acc *account) count(root string, now time.Time) error {
 	found := map[string]usage{}
 	entries, err := os.ReadDir(root)
@@ -125,8 +122,8 @@ func larger(u, v usage) usage {
 	return usage{max(u.bytes, v.bytes), max(u.entries, v.entries)}
 }
 
-// measure walks a folder, itself included. What vanishes meanwhile is not counted; nor are
-// temporaries, which the next write of their place takes away.
+// measure returns the usage of a directory tree. It skips files that vanish during the scan, and temporary files, which
+// the next write of their target removes.
 func measure(root string) (usage, error) {
 	var u usage
 	err := filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {

@@ -16,7 +16,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// room is where a tenant's file counts.
+// room identifies the namespace and owner that a tenant's file is charged to.
 type room struct {
 	tenants   tenants
 	namespace string
@@ -25,9 +25,9 @@ type room struct {
 
 func (r *room) root() string { return filepath.Join(r.tenants.dataRoot, r.namespace) }
 
-// admit lets a write of so many bytes through if its namespace and the volume have the room,
-// which is kept for it until settled is called, whatever became of the write. What takes no
-// more room than before always passes. The caller has the owner's lock.
+// admit reserves space for a write of size bytes, if the namespace quota and the volume allow it. A write that needs no
+// additional space always passes. The caller must hold the owner's lock, and call settled whether or not the write
+// succeeds.
 func (p *place) admit(ctx context.Context, size int64) (settled func(), err error) {
 	if p.room == nil {
 		return func() {}, nil
@@ -66,8 +66,8 @@ func (p *place) admit(ctx context.Context, size int64) (settled func(), err erro
 	}, nil
 }
 
-// full is what each owner of a namespace takes if a change does not fit into its quota, nil
-// if it does. Nothing is refused before a walk has confirmed the account.
+// full returns nil if growth fits the namespace quota, and otherwise the usage of each owner. It rescans the namespace
+// before refusing.
 func (t tenants) full(acc *account, r *room, growth usage) (map[string]usage, error) {
 	fits := func() bool {
 		after := acc.total.plus(growth)
@@ -87,8 +87,8 @@ func (t tenants) full(acc *account, r *room, growth usage) (map[string]usage, er
 	return maps.Clone(acc.owners), nil
 }
 
-// settle corrects the account of the place's owner by what is there now. It is not given
-// up when ctx ends: who has the account's token does nothing but count.
+// settle releases the owner's reservation and measures its actual usage. It ignores cancellation, which is safe because
+// the account is locked only for counting.
 func (p *place) settle(ctx context.Context) {
 	if p.room == nil {
 		return
@@ -101,13 +101,13 @@ func (p *place) settle(ctx context.Context) {
 	delete(acc.admits, p.room.owner)
 	found, err := measure(p.root)
 	if err != nil {
-		acc.walked = acc.walked.Add(-recount) // the next one counts all of it
+		acc.walked = acc.walked.Add(-recount) // force a full scan next time
 		return
 	}
 	acc.set(p.room.owner, found)
 }
 
-// growth is how much more room the owner takes when the place has so many bytes.
+// growth returns the additional usage if the file is written with size bytes.
 func (p *place) growth(size int64) (usage, error) {
 	grown := roomOf(size)
 	root, err := os.OpenRoot(p.root)
@@ -134,8 +134,8 @@ func (p *place) growth(size int64) (usage, error) {
 	return grown, nil
 }
 
-// namespaceFull is the refusal of a write. It says what the namespace has, how much of it
-// belongs to Stacks that are gone, and how to get that back.
+// namespaceFull returns the error for an exceeded namespace quota. It gives the usage, the share of deleted Stacks, and
+// how to reclaim that share.
 func (p *place) namespaceFull(ctx context.Context, owners map[string]usage) error {
 	t := p.room.tenants
 	var total usage
@@ -150,7 +150,7 @@ func (p *place) namespaceFull(ctx context.Context, owners map[string]usage) erro
 	return model.Errorf(model.ProviderError, model.ClassTransient, "%s; delete or shrink files, or ask the platform team for a larger quota", text)
 }
 
-// leftByOrphans says how much of what a namespace has belongs to nobody any more.
+// leftByOrphans describes how much of a namespace's usage belongs to deleted Stacks.
 func (p *place) leftByOrphans(ctx context.Context, owners map[string]usage) string {
 	orphans, err := p.room.tenants.orphans(ctx, p.room.namespace, slices.Sorted(maps.Keys(owners)))
 	switch {
@@ -178,7 +178,7 @@ func firstOf(ids []string) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(ids[:most], ", "), len(ids)-most)
 }
 
-// sizeText is a number of bytes for people.
+// sizeText formats a byte count as KiB or MiB.
 func sizeText(bytes int64) string {
 	const kib, mib = 1 << 10, 1 << 20
 	if bytes < mib {

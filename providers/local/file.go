@@ -11,20 +11,20 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// files are the operations of local.File.
+// files implements the operations of local.File.
 type files struct {
 	policy  policy
 	locks   *stripes
 	flusher *flusher
 }
 
-// Create writes a file, also over what an interrupted create left there.
+// Create writes the file, overwriting any left by an interrupted create.
 func (f files) Create(ctx context.Context, r *model.Request) (model.Outputs, error) {
 	outputs, err := f.writeFile(ctx, r)
 	return outputs, failed("create", r, err)
 }
 
-// Update writes a file again, with its parents where they are gone.
+// Update rewrites the file, recreating missing parent directories.
 func (f files) Update(ctx context.Context, r *model.Request) (model.Outputs, error) {
 	outputs, err := f.writeFile(ctx, r)
 	return outputs, failed("update", r, err)
@@ -48,7 +48,7 @@ func (f files) Delete(ctx context.Context, r *model.Request) error {
 	return failed("delete", r, f.deleteFile(ctx, r))
 }
 
-// occupied reports whether anything lies at the path of a file, or nobody can tell.
+// occupied reports whether something exists at the file's path. It returns true if that cannot be determined.
 func (f files) occupied(r *model.Request) bool {
 	if r.Node.Type != typeFile {
 		return false
@@ -100,7 +100,7 @@ func (f files) readFile(r *model.Request) (model.Observed, error) {
 		return nil, refuse("its path is not known")
 	}
 	locate := f.locateRecorded
-	if r.Prior == nil { // an import, whose author is told what is wrong with the path
+	if r.Prior == nil { // an import, which should report an invalid path
 		locate = f.policy.locate
 	}
 	at, err := locate(r, path)
@@ -108,7 +108,7 @@ func (f files) readFile(r *model.Request) (model.Observed, error) {
 		return nil, err
 	}
 	if r.Prior != nil && !written(r) {
-		// A refresh would record somebody else's file as the outputs of this node.
+		// Without this check, a refresh could record a foreign file as this node's outputs.
 		if ours, err := at.mayHold(r.Inputs[fieldContent]); !ours {
 			return nil, cmp.Or(err, fs.ErrNotExist)
 		}
@@ -120,9 +120,9 @@ func (f files) readFile(r *model.Request) (model.Observed, error) {
 	return model.Observed{fieldPath: path, fieldChecksum: sum}, nil
 }
 
-// deleteFile needs no path that nobody recorded: a create whose path came from an
-// output that is gone cannot have been called. Where no write was ever confirmed, it leaves
-// what the create cannot have written: it may have failed before it wrote anything.
+// deleteFile removes the file. If its path is unknown because it came from an output that is gone, the create never ran
+// and there is nothing to do. If no write was ever confirmed, the create may have failed early, so a file with other
+// content is left alone.
 func (f files) deleteFile(ctx context.Context, r *model.Request) error {
 	path, ok := recordedPath(r)
 	if !ok {
@@ -150,8 +150,8 @@ func (f files) deleteFile(ctx context.Context, r *model.Request) error {
 // written reports whether a write of the file was ever confirmed.
 func written(r *model.Request) bool { return r.Prior != nil && len(r.Prior.Outputs) > 0 }
 
-// locateRecorded finds the place of what is recorded. A path that is refused, as the create of it
-// was, is fs.ErrNotExist where no write was ever confirmed.
+// locateRecorded locates a recorded path. If no write was ever confirmed, an invalid path yields fs.ErrNotExist,
+// because the create rejected it too.
 func (f files) locateRecorded(r *model.Request, path string) (*place, error) {
 	at, err := f.policy.locate(r, path)
 	if err != nil && !written(r) && model.ClassOf(err) == model.ClassUser && !errors.Is(err, errOff) {
@@ -160,8 +160,8 @@ func (f files) locateRecorded(r *model.Request, path string) (*place, error) {
 	return at, err
 }
 
-// turn waits until nobody else changes what a write or a delete of a place looks at. It may take
-// long, where many files are written at once, so that the guard is asked again after it.
+// turn takes the lock for writing or deleting at. The wait can be long when many files are written, so it checks the
+// guard again afterwards.
 func (f files) turn(ctx context.Context, r *model.Request, at *place) (unlock func(), err error) {
 	unlock, err = f.locks.lock(ctx, at.shared())
 	if err != nil {
@@ -174,8 +174,8 @@ func (f files) turn(ctx context.Context, r *model.Request, at *place) (unlock fu
 	return unlock, nil
 }
 
-// recordedPath is where the file was last written. The output counts before the
-// input: an input that is made from references follows them, the file does not.
+// recordedPath returns the path where the file was last written. It prefers the output to the input, because an input
+// made from references can change without moving the file.
 func recordedPath(r *model.Request) (string, bool) {
 	if r.Prior != nil {
 		if path, ok := r.Prior.Outputs[fieldPath].(string); ok {

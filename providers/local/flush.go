@@ -11,11 +11,11 @@ import (
 // in the meantime. The content of a file is flushed before its rename.
 type flusher struct {
 	mu       sync.Mutex
-	dirty    map[string]*place // a file of each folder that is to be flushed
+	dirty    map[string]*place // one file for each directory that needs an fsync
 	renames  int
 	flushing chan struct{} // closed when the flush under way ends; nil without one
 	flushed  int           // how many of the renames are durable
-	err      error         // stays: after a failed fsync, one that succeeds proves nothing
+	err      error         // sticky: after a failed fsync, a later success proves nothing
 }
 
 func (f *flusher) renamed(at *place) {
@@ -28,8 +28,8 @@ func (f *flusher) renamed(at *place) {
 	f.renames++
 }
 
-// flush returns when every rename that was noted before it is durable. All who wait for one fsync
-// go on together, and so share the commit that confirms them.
+// flush returns once every rename recorded before the call is durable. Callers that wait for the same fsync resume
+// together, so their state writes share a commit.
 func (f *flusher) flush(context.Context) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

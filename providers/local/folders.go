@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// Folders are the folders of the owners below a data root, for who deletes those of owners
-// that are gone. Whether one is gone is not known here.
+// Folders lists and removes the owners' directories below a data root, for garbage collection. The caller decides which
+// owners are gone.
 type Folders struct {
 	provider *Provider
 	tenants  tenants
 }
 
-// Folders are those of a provider that NewTenants made; nil of any other.
+// Folders returns the owner directories of a provider made by NewTenants, and nil for any other provider.
 func (p *Provider) Folders() *Folders {
 	t, ok := p.policy.(tenants)
 	if !ok {
@@ -25,8 +25,8 @@ func (p *Provider) Folders() *Folders {
 	return &Folders{provider: p, tenants: t}
 }
 
-// Each tells of every folder that could be an owner's, and when something in it was made or
-// written last, until it is told to stop by an error.
+// Each calls tell for every directory that could belong to an owner, with the latest modification time within it. It
+// stops at the first error.
 func (f *Folders) Each(ctx context.Context, tell func(namespace, owner string, changed time.Time) error) error {
 	if f.tenants.dataRoot == "" {
 		return nil
@@ -62,7 +62,7 @@ func (f *Folders) Each(ctx context.Context, tell func(namespace, owner string, c
 	return nil
 }
 
-// changed is the latest change below a folder.
+// changed returns the latest modification time in a directory tree.
 func changed(root string) (latest time.Time, err error) {
 	err = filepath.WalkDir(root, func(_ string, entry fs.DirEntry, err error) error {
 		if err != nil {
@@ -77,9 +77,8 @@ func changed(root string) (latest time.Time, err error) {
 	return latest, err
 }
 
-// Remove deletes the folder of an owner with all that is in it. One that is not there is a
-// success with nothing removed. Links in it are removed, never followed. The bytes are those
-// of the files' contents.
+// Remove deletes an owner's directory tree and returns the number and total size of its files. A missing directory is
+// not an error. Symlinks are removed, never followed.
 func (f *Folders) Remove(ctx context.Context, namespace, owner string) (files int, bytes int64, err error) {
 	if f.tenants.dataRoot == "" {
 		return 0, 0, nil

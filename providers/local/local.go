@@ -27,18 +27,18 @@ func newProvider(p policy, roots ...string) *Provider {
 	return &Provider{policy: p, schema: declared(roots), locks: newStripes()}
 }
 
-// policy says which folder holds a node's files and which paths are good there.
+// policy decides which directory holds a node's files and which paths are allowed in it.
 type policy interface {
-	// validate judges all File nodes of one plan; markers may be left in their inputs.
+	// validate checks all File nodes of one plan. Their inputs may still contain markers.
 	validate(files []*model.Request) error
-	// locate finds the place of a path that was resolved.
+	// locate validates a resolved path and returns its location.
 	locate(r *model.Request, path string) (*place, error)
 }
 
-// Schema is the declaration of the types.
+// Schema returns the declaration of the types.
 func (p *Provider) Schema() *model.ProviderSchema { return p.schema }
 
-// Validate refuses what is known to be wrong before anything runs.
+// Validate rejects the errors that can be detected at plan time.
 func (p *Provider) Validate(_ context.Context, nodes []*model.Request) error {
 	var files []*model.Request
 	for _, r := range nodes {
@@ -49,7 +49,7 @@ func (p *Provider) Validate(_ context.Context, nodes []*model.Request) error {
 	return p.policy.validate(files)
 }
 
-// Open needs neither settings nor credentials: where files may go is the policy's to say.
+// Open needs no settings or credentials; the policy determines where files may go.
 func (p *Provider) Open(context.Context, model.Settings, model.Credentials, model.Owner) (*model.Session, error) {
 	f := files{p.policy, &p.locks, &flusher{}}
 	return &model.Session{Occupied: f.occupied, Flush: f.flusher.flush, Types: map[string]model.Operations{
@@ -59,8 +59,7 @@ func (p *Provider) Open(context.Context, model.Settings, model.Credentials, mode
 	}}, nil
 }
 
-// failed gives an error of an operation its type, the operation and a text in which
-// no folder of the machine is named.
+// failed wraps err in a ProviderError with the node, type and operation, and without host paths.
 func failed(op string, r *model.Request, err error) error {
 	if err == nil {
 		return nil
@@ -71,7 +70,7 @@ func failed(op string, r *model.Request, err error) error {
 	return e
 }
 
-// bare takes the operating system's path off an error.
+// bare strips the host path from an error.
 func bare(err error) error {
 	var path *fs.PathError
 	var link *os.LinkError
@@ -84,12 +83,12 @@ func bare(err error) error {
 	return err
 }
 
-// refuse is an error that the config's author can mend.
+// refuse returns a ProviderError that the config's author can fix.
 func refuse(format string, args ...any) error {
 	return model.Errorf(model.ProviderError, model.ClassUser, format, args...)
 }
 
-// literal is the text of an input that is known at plan.
+// literal returns a string input if it is known at plan time.
 func literal(r *model.Request, field string) (string, bool) {
 	text, ok := r.Inputs[field].(string)
 	return text, ok

@@ -6,7 +6,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// nulls are the operations of local.Null, which stands for nothing outside the state.
+// nulls implements the operations of local.Null, which exists only in state.
 type nulls struct{}
 
 func (nulls) Create(_ context.Context, r *model.Request) (model.Outputs, error) {

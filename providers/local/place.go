@@ -16,15 +16,15 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// place is one file's place under a root folder.
+// place is the location of one file under a root directory, and the rules that apply there.
 type place struct {
 	root     string // absolute folder
 	path     string // relative to root, slashes, clean
 	shown    string // the path as the config gives it
 	quota    *Quota // nil = none
-	room     *room  // where it counts; nil = nowhere
+	room     *room  // who is charged for it; nil = no accounting
 	keepMode bool   // an existing file keeps its mode
-	prune    bool   // a delete takes emptied folders along, the root included
+	prune    bool   // a delete also removes emptied directories, including the root
 	makeRoot bool   // the root is made when something is written
 }
 
@@ -33,8 +33,8 @@ const (
 	fileMode   = 0o644
 )
 
-// shared names what changes of the place must not meet: the whole root where its files are
-// counted or emptied folders removed, else the file alone.
+// shared returns the key that changes to the file must lock: the whole root if usage is counted or empty directories
+// are pruned, otherwise just the file.
 func (p *place) shared() string {
 	if p.quota != nil || p.room != nil || p.prune {
 		return p.root
@@ -42,11 +42,9 @@ func (p *place) shared() string {
 	return p.root + "/" + p.path
 }
 
-// write puts content at the place so that a reader sees the old or the new file and a
-// crash leaves at most the place's own temporary, which the next write or delete
-// removes (6.3 rule 4). The guard is asked before everything that others would see: where it
-// refuses, the temporary stays, for the next holder of the lock may be writing one of that
-// name. The rename is durable once the folder is flushed.
+// write replaces the file atomically. A crash leaves at most its temporary file, which the next write or delete removes
+// (6.3 rule 4). Every visible step goes through the guard. If the guard refuses, the temporary file is kept, because
+// the next lock holder may be writing one of the same name. The rename is durable once the directory is flushed.
 func (p *place) write(guard *model.Guard, content []byte) error {
 	if p.quota != nil {
 		if err := p.withinQuota(int64(len(content))); err != nil {
@@ -97,7 +95,7 @@ func writeSynced(guard *model.Guard, dir *os.Root, name string, content []byte, 
 	return errors.Join(err, f.Sync(), f.Chmod(mode), f.Close())
 }
 
-// checksum is the hex SHA-256 of the file; fs.ErrNotExist when there is none.
+// checksum returns the hex SHA-256 of the file; fs.ErrNotExist when there is none.
 func (p *place) checksum() (string, error) {
 	dir, err := p.folder()
 	if err != nil {
@@ -109,7 +107,7 @@ func (p *place) checksum() (string, error) {
 	if err != nil {
 		return "", absentIfImpossible(err)
 	}
-	// Not blocking: what was a file a moment ago may be a pipe now.
+	// Do not block, in case the file was just replaced by a FIFO.
 	f, err := dir.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
 		return "", err
@@ -129,9 +127,8 @@ func (p *place) checksum() (string, error) {
 	return hex.EncodeToString(h.Sum(nil)), nil
 }
 
-// mayHold reports whether what lies at the place may come from a write of this content that
-// nobody confirmed. A write replaces the file as a whole, so that anything else is somebody
-// else's; a content that is not known may be there. Nothing at all may be what was written.
+// mayHold reports whether the file's state is consistent with an unconfirmed write of content. Writes are atomic, so
+// different content means a foreign file. It returns true if the file is missing or content is unknown.
 func (p *place) mayHold(content any) (bool, error) {
 	sum, err := p.checksum()
 	text, known := content.(string)
@@ -146,8 +143,8 @@ func (p *place) mayHold(content any) (bool, error) {
 	return !known || sum == checksum([]byte(text)), nil
 }
 
-// remove deletes the file, if it is ours, and a temporary of the place and, where the policy
-// says so, the folders that became empty. A file that is not there is a success.
+// remove deletes the temporary file, the file itself if ours is set, and emptied directories if p.prune is set. A
+// missing file is not an error.
 func (p *place) remove(guard *model.Guard, ours bool) error {
 	dir, err := p.folder()
 	if errors.Is(err, fs.ErrNotExist) || !ours && errors.Is(err, errInTheWay) {
@@ -191,19 +188,18 @@ func (p *place) pruneFolders(guard *model.Guard) error {
 	defer root.Close()
 	for dir := path.Dir(p.path); dir != "."; dir = path.Dir(dir) {
 		if err := guard.Do(func() error { return root.Remove(dir) }); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return guard.Check() // not empty, so nothing above it is
+			return guard.Check() // not empty, so its parents are not either
 		}
 	}
 	_ = guard.Do(func() error { return os.Remove(p.root) })
 	return guard.Check()
 }
 
-// folder opens the folder of the file one component at a time, so that none of them
-// is a link, not even one put there between the look and the step. A folder that is
-// missing, or a file where a folder should be, is fs.ErrNotExist.
+// folder opens the file's directory one element at a time and rejects symlinks, even one swapped in between the check
+// and the open. It returns fs.ErrNotExist if an element is missing or is a file.
 func (p *place) folder() (*os.Root, error) { return p.walk(nil) }
 
-// madeFolder is the folder of the file, which is made where it is missing.
+// madeFolder is like folder but creates missing directories.
 func (p *place) madeFolder(guard *model.Guard) (*os.Root, error) {
 	mkdir := func(dir *os.Root, component string) error {
 		return guard.Do(func() error { return dir.Mkdir(component, folderMode) })
@@ -216,7 +212,7 @@ func (p *place) madeFolder(guard *model.Guard) (*os.Root, error) {
 	return p.walk(mkdir)
 }
 
-// walk opens the folder of the file; mkdir makes what is missing, nil = nothing is made.
+// walk opens the file's directory, calling mkdir, if not nil, for missing elements.
 func (p *place) walk(mkdir func(dir *os.Root, component string) error) (*os.Root, error) {
 	dir, err := os.OpenRoot(p.root)
 	if err != nil {
@@ -275,7 +271,7 @@ func (p *place) step(dir *os.Root, component string, mkdir func(dir *os.Root, co
 	return next, nil
 }
 
-// lstat looks at the file itself: only a regular file may be there.
+// lstat returns the file's info, and fails if it is not a regular file.
 func (p *place) lstat(dir *os.Root, name string) (fs.FileInfo, error) {
 	info, err := dir.Lstat(name)
 	if err != nil {
@@ -293,7 +289,7 @@ func (p *place) lstat(dir *os.Root, name string) (fs.FileInfo, error) {
 	}
 }
 
-// withinQuota counts what the root holds beside this file.
+// withinQuota checks that writing size bytes keeps the owner within its quota.
 func (p *place) withinQuota(size int64) error {
 	if size > p.quota.FileBytes {
 		return refuse("'%s' has %d bytes, more than the %d allowed for a file", shown(p.shown), size, p.quota.FileBytes)
@@ -331,7 +327,8 @@ func (p *place) withinQuota(size int64) error {
 
 var errInTheWay = errors.New("something else is in the file's way")
 
-// inTheWay is transient: the obstacle can be removed without a change of the config.
+// inTheWay returns the error for an obstructed path. It is transient because the obstacle can be removed without a
+// config change.
 func (p *place) inTheWay(what string) error {
 	e := model.Errorf(model.ProviderError, model.ClassTransient, "path '%s' %s", shown(p.shown), what)
 	e.Cause = errInTheWay
@@ -344,8 +341,8 @@ const (
 	temporaryDigits = 16
 )
 
-// temporary is the name that a write of this place uses first: always the same, so
-// that what a crash left is found again.
+// temporary returns the name of the file's temporary file. It is deterministic, so that one left by a crash is found
+// again.
 func (p *place) temporary() string {
 	sum := sha256.Sum256([]byte(p.path))
 	return temporaryPrefix + hex.EncodeToString(sum[:])[:temporaryDigits] + temporarySuffix
@@ -366,7 +363,7 @@ func syncFolder(dir *os.Root) error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// ignoreMissing takes it for a success that what is to be removed is not there.
+// ignoreMissing returns nil if err is fs.ErrNotExist, and err otherwise.
 func ignoreMissing(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -374,9 +371,8 @@ func ignoreMissing(err error) error {
 	return err
 }
 
-// absentIfImpossible makes fs.ErrNotExist of the error of a look at a file by which no file can have such a name, on
-// this file system: what cannot be there is not there, so that a create that failed for its path
-// leaves nothing that a refresh or a delete could fail for as well.
+// absentIfImpossible converts an error about a name that the file system cannot hold to fs.ErrNotExist. A create that
+// failed on such a path must not make a later refresh or delete fail too.
 func absentIfImpossible(err error) error {
 	for _, impossible := range []error{syscall.ENAMETOOLONG, syscall.ENOTDIR, syscall.EILSEQ, syscall.EINVAL} {
 		if errors.Is(err, impossible) {
@@ -391,7 +387,7 @@ func checksum(content []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// stripes serialises changes by what they share.
+// stripes is a striped lock, keyed by string.
 type stripes [64]chan struct{}
 
 func newStripes() (s stripes) {
@@ -401,7 +397,7 @@ func newStripes() (s stripes) {
 	return s
 }
 
-// lock waits for its turn, at most until ctx ends.
+// lock acquires the stripe for a key. It stops waiting when ctx is done.
 func (s *stripes) lock(ctx context.Context, shared string) (unlock func(), err error) {
 	h := fnv.New32a()
 	_, _ = io.WriteString(h, shared)

@@ -7,10 +7,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// NewProject serves the command line: one folder for all owners. A path may be
-// absolute or hold "..", as long as it stays inside; one outside is refused in the
-// provider call, never at plan (providers.md 6.2, 6.3 rule 10). So is one of what is
-// reserved.
+// NewProject returns the provider for the command line, with one directory for all owners. A path may be absolute or
+// contain "..", as long as it stays inside dir. A path that is outside or reserved is rejected in the provider call,
+// never at plan time (providers.md 6.2, 6.3 rule 10).
 func NewProject(dir string, reserved ...Reserved) (*Provider, error) {
 	absolute, err := filepath.Abs(dir)
 	if err != nil {
@@ -24,8 +23,7 @@ func NewProject(dir string, reserved ...Reserved) (*Provider, error) {
 	return newProvider(p, p.roots...), nil
 }
 
-// project holds the names under which the folder is known: as given, and with its own
-// links followed.
+// project is the policy of the command line. roots holds the project directory as given and with symlinks resolved.
 type project struct {
 	roots    []string
 	reserved map[string]bool // relative to the root, slashes, clean

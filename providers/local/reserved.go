@@ -8,15 +8,15 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Reserved is a file or a folder that the project keeps for itself: no config reads, writes
-// or deletes it, nor anything below it. One outside the project folder needs no care.
+// Reserved is a file or directory tree that no config may read, write or delete. Paths outside the project directory
+// are ignored, since they are unreachable anyway.
 type Reserved struct {
-	Path   string   // absolute, or relative to the project folder; nothing need be there yet
-	Beside []string // what the names of the files that come and go beside it have behind its own
+	Path   string   // absolute, or relative to the project directory; need not exist
+	Beside []string // name suffixes of its sidecar files, which are reserved too
 }
 
-// reserve notes everything under the names that it can be given: the way it was told, and
-// where links lead from there, which is where what stands beside it is made.
+// reserve records each path and its sidecar files, both as given and with symlinks resolved. Sidecar files are created
+// next to the resolved path.
 func (p *project) reserve(all []Reserved) {
 	p.reserved = map[string]bool{}
 	for _, r := range all {
@@ -39,7 +39,7 @@ func (p *project) reserveOne(full string) {
 	}
 }
 
-// reservedFor finds what a path of the project is, or lies below.
+// reservedFor returns the reserved path that equals or contains rel.
 func (p project) reservedFor(rel string) (own string, found bool) {
 	for at := rel; at != "."; at = path.Dir(at) {
 		if p.reserved[at] {
@@ -49,10 +49,10 @@ func (p project) reservedFor(rel string) (own string, found bool) {
 	return "", false
 }
 
-// maxLinks is how many links that lead to nothing yet are followed.
+// maxLinks is the maximum number of dangling symlinks to follow.
 const maxLinks = 40
 
-// followed is where an absolute path leads, also if nothing is there yet.
+// followed resolves the symlinks in an absolute path, even if the target does not exist yet.
 func followed(full string, links int) string {
 	if target, err := filepath.EvalSymlinks(full); err == nil {
 		return target

@@ -12,8 +12,8 @@ const (
 	fieldChecksum = "checksum"
 )
 
-// declared is the declaration of the types (providers.md 2.26 to 2.28). roots are the names of
-// the folder that absolute paths may lead into; tenants have none.
+// declared returns the provider's schema (providers.md 2.26 to 2.28). roots lists the directories that absolute paths
+// may point into; tenants have none.
 func declared(roots []string) *model.ProviderSchema {
 	text := model.FieldType{Kind: model.KindString}
 	return &model.ProviderSchema{

@@ -9,8 +9,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// sourceFiles are the operations of local.SourceFile. It is read from the tree that came with
-// the config, never from a folder of this machine (providers.md 6.3, rule 9), and makes nothing.
+// sourceFiles implements the operations of local.SourceFile. It reads from the config's source tree, never from a host
+// directory (providers.md 6.3, rule 9), and creates nothing.
 type sourceFiles struct{}
 
 func (sourceFiles) Create(ctx context.Context, r *model.Request) (model.Outputs, error) {
@@ -26,7 +26,7 @@ func (sourceFiles) Delete(_ context.Context, r *model.Request) error {
 	return failed("delete", r, r.Guard.Check())
 }
 
-// sourceText is the content as an output.
+// sourceText reads the content of the source file.
 func sourceText(ctx context.Context, r *model.Request) (string, error) {
 	path, ok := r.Inputs[fieldPath].(string)
 	if !ok {

@@ -7,21 +7,20 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Space is the size of a volume and what of it is free. Bytes or Entries of 0 mean that
-// there is no such limit, or that it is not known.
+// Space is the capacity and free space of a volume. If Bytes or Entries is 0, that limit is absent or unknown.
 type Space struct {
 	Bytes, FreeBytes     int64
 	Entries, FreeEntries int64
 }
 
-// Of a volume this part stays free, at most maxFloor bytes, where no floor is given: what
-// shrinks or goes needs some room itself, and so does whatever else uses the volume.
+// By default 1/floorPart of a volume, at most maxFloor bytes, is kept free. Shrinking or deleting files needs some
+// space, and so do other users of the volume.
 const (
 	floorPart = 20
 	maxFloor  = 64 << 20
 )
 
-// floorOf is how much of a volume is not given out.
+// floorOf returns the space to keep free on a volume.
 func floorOf(s Space, given int64) usage {
 	bytes := given
 	if bytes == 0 {
@@ -30,12 +29,12 @@ func floorOf(s Space, given int64) usage {
 	return usage{bytes: bytes, entries: s.Entries / (5 * floorPart)}
 }
 
-// aboveFloor refuses a change that takes more room where the volume would have less than
-// its floor afterwards. ahead are bytes that others were promised.
+// aboveFloor rejects growth that would leave less free space than the floor. ahead is the number of bytes reserved by
+// other writes.
 func (t tenants) aboveFloor(p *place, growth usage, ahead int64) error {
 	s, err := t.space(t.dataRoot)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil // the first file of all
+		return nil // the data root does not exist yet
 	}
 	if err != nil {
 		return err

@@ -2,5 +2,5 @@
 
 package local
 
-// volumeSpace knows nothing here: there is no floor then.
+// volumeSpace reports an unknown size on this system, so no floor applies.
 func volumeSpace(string) (Space, error) { return Space{}, nil }

@@ -4,7 +4,7 @@ package local
 
 import "syscall"
 
-// volumeSpace asks the volume of a folder.
+// volumeSpace returns the space of the volume that holds folder.
 func volumeSpace(folder string) (Space, error) {
 	var s syscall.Statfs_t
 	if err := syscall.Statfs(folder, &s); err != nil {

@@ -14,8 +14,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// Quota bounds what one owner and what all owners of a namespace may store, those that are
-// gone included; a zero takes the default.
+// Quota limits the storage of one owner, and of all owners of a namespace including deleted ones. A zero field selects
+// the default.
 type Quota struct {
 	FileBytes  int64 // of one file; 1 MiB
 	Files      int   // 100
@@ -23,13 +23,11 @@ type Quota struct {
 
 	NamespaceBytes int64 // in blocks of 4 KiB, and one for every folder; DefaultNamespaceBytes
 	NamespaceFiles int   // files and folders; DefaultNamespaceFiles
-	// FreeFloor is how many bytes of the volume nothing that grows may take; 0 = a twentieth
-	// of it, at most 64 MiB.
+	// FreeFloor is the number of bytes to keep free on the volume. The default is a twentieth of it, at most 64 MiB.
 	FreeFloor int64
 }
 
-// Defaults of what a namespace may store: seven full ones leave the floor of a volume of
-// 1 GiB alone.
+// Default namespace quotas. Seven full namespaces fit on a 1 GiB volume without reaching its floor.
 const (
 	DefaultNamespaceBytes = 128 << 20
 	DefaultNamespaceFiles = 8000
@@ -54,9 +52,8 @@ func (q Quota) orDefault() Quota {
 	return q
 }
 
-// NewTenants serves the operator: every owner has the folder
-// {data root}/{namespace}/{partition} and a quota (providers.md 6.3). Without a data root
-// every File is refused.
+// NewTenants returns the provider for the operator. Each owner gets the directory {data root}/{namespace}/{partition}
+// and a quota (providers.md 6.3). If dataRoot is empty, every File is rejected.
 func NewTenants(dataRoot string, quota Quota, options ...TenantsOption) *Provider {
 	t := tenants{dataRoot: dataRoot, quota: quota.orDefault(), accounts: &accounts{now: time.Now}, space: volumeSpace}
 	for _, option := range options {
@@ -65,20 +62,20 @@ func NewTenants(dataRoot string, quota Quota, options ...TenantsOption) *Provide
 	return newProvider(t)
 }
 
-// TenantsOption is something that NewTenants can do without.
+// TenantsOption is an option of NewTenants.
 type TenantsOption func(*tenants)
 
-// WithOrphans tells which of a namespace's owners are gone, for the text of a refusal.
+// WithOrphans sets the function that finds the deleted owners of a namespace, for quota error messages.
 func WithOrphans(of func(ctx context.Context, namespace string, owners []string) ([]string, error)) TenantsOption {
 	return func(t *tenants) { t.orphans = of }
 }
 
-// WithSpace takes the place of asking the volume of a folder.
+// WithSpace replaces the function that measures a volume.
 func WithSpace(of func(folder string) (Space, error)) TenantsOption {
 	return func(t *tenants) { t.space = of }
 }
 
-// WithClock is what the age of an account is measured by.
+// WithClock sets the clock that decides when usage is rescanned.
 func WithClock(now func() time.Time) TenantsOption {
 	return func(t *tenants) { t.accounts.now = now }
 }
@@ -88,11 +85,10 @@ type tenants struct {
 	quota    Quota
 	accounts *accounts
 	space    func(folder string) (Space, error)
-	orphans  func(ctx context.Context, namespace string, owners []string) ([]string, error) // nil = nobody knows
+	orphans  func(ctx context.Context, namespace string, owners []string) ([]string, error) // may be nil
 }
 
-// validate refuses literal paths that are malformed or in each other's way, and
-// literal contents beyond the quota.
+// validate rejects literal paths that are malformed or conflict, and literal contents that exceed the quota.
 func (t tenants) validate(files []*model.Request) error {
 	if len(files) == 0 {
 		return nil
@@ -131,7 +127,7 @@ func (t tenants) validate(files []*model.Request) error {
 	return prefixes(taken)
 }
 
-// prefixes refuses a file whose path is a folder on the way to another.
+// prefixes rejects a file whose path is a parent directory of another.
 func prefixes(taken map[string]*model.Request) error {
 	paths := make([]string, 0, len(taken))
 	for p := range taken {
@@ -165,8 +161,7 @@ func (t tenants) locate(r *model.Request, p string) (*place, error) {
 
 var errOff = refuse("local files are switched off in this installation: the operator runs without a local data root; ask the platform team for one (--local-data-root)")
 
-// ownerFolder is "{namespace}/{partition}"; it accepts nothing that could be a
-// path of another meaning.
+// ownerFolder returns "{namespace}/{partition}". Both must be plain names, so that the result cannot point elsewhere.
 func ownerFolder(namespace, partition string) (string, error) {
 	if !plainName(namespace) || !plainName(partition) {
 		return "", model.Errorf(model.ProviderError, model.ClassUnknown, "the owner '%s' is not a namespace and a partition", shown(namespace+"/"+partition))
@@ -193,7 +188,7 @@ const (
 	maxComponent = 255
 )
 
-// checkPath accepts a relative POSIX path in its one plain spelling (6.3 rule 2).
+// checkPath accepts only a clean, relative POSIX path (6.3 rule 2).
 func checkPath(p string) error {
 	switch {
 	case p == "":
@@ -233,7 +228,7 @@ func checkComponent(p, component string) error {
 	return nil
 }
 
-// deviceName reports whether Windows takes a name for a device, with any ending.
+// deviceName reports whether Windows treats the name as a device, whatever its extension.
 func deviceName(component string) bool {
 	stem, _, _ := strings.Cut(strings.ToUpper(component), ".")
 	stem = strings.TrimRight(stem, " ")
@@ -244,14 +239,14 @@ func deviceName(component string) bool {
 	return len(stem) == 4 && (stem[:3] == "COM" || stem[:3] == "LPT") && '0' <= stem[3] && stem[3] <= '9'
 }
 
-// invalid is a refusal at plan, which names the node.
+// invalid returns a plan-time error that names the node.
 func invalid(r *model.Request, err error) error {
 	e := model.Errorf(model.ProviderError, model.ClassUser, "%s: %w", r.Node.ID, err)
 	e.NodeID, e.ResourceType = r.Node.ID, r.Node.Type
 	return e
 }
 
-// shown is a text from a config in an error: one line, of bounded length.
+// shown escapes and truncates a string from a config for an error message.
 func shown(s string) string { return safetext.Short(s, maxShown) }
 
 const maxShown = 120 // characters

@@ -1,8 +1,7 @@
-// Package random owns the provider "random": values that are drawn once and kept in
-// state (providers.md 6.1).
+// Package random implements the provider "random": values that are generated once and kept in state (providers.md 6.1).
 //
-// Randomness and the time are injected. The package must never know the engine or
-// Kubernetes, nor write what it drew anywhere.
+// The source of randomness and the clock are injected. The package must never know the engine or Kubernetes, or write a
+// generated value anywhere.
 package random
 
 import (
@@ -22,13 +21,13 @@ type Provider struct {
 	now    func() time.Time
 }
 
-// New draws from source, which must be safe for concurrent use and fit for secrets
-// (crypto/rand.Reader), and takes the time from now.
+// New returns a provider that reads randomness from source and the time from now. source must be cryptographically
+// secure and safe for concurrent use, like crypto/rand.Reader.
 func New(source io.Reader, now func() time.Time) *Provider {
 	return &Provider{source: source, now: now}
 }
 
-// Schema is the declaration of the types.
+// Schema returns the declaration of the types.
 func (p *Provider) Schema() *model.ProviderSchema { return schema }
 
 // Validate has nothing to add to the constraints of the schema.
@@ -44,11 +43,11 @@ func (p *Provider) Open(context.Context, model.Settings, model.Credentials, mode
 	}}, nil
 }
 
-// drawn makes the operations of a type out of how its value is drawn.
+// drawn implements model.Operations with a function that generates the value.
 type drawn func(r *model.Request) (string, error)
 
-// Create draws a new result, also where an earlier try or the old half of a replace
-// recorded one: nothing can depend on that any more.
+// Create generates a new result, even if an earlier attempt or the old half of a replace recorded one. Nothing can
+// depend on that one any more.
 func (draw drawn) Create(_ context.Context, r *model.Request) (model.Outputs, error) {
 	if err := r.Guard.Check(); err != nil {
 		return nil, err
@@ -60,8 +59,7 @@ func (draw drawn) Create(_ context.Context, r *model.Request) (model.Outputs, er
 	return model.Outputs{fieldResult: result}, nil
 }
 
-// Read reports the recorded result; without one the value does not exist, and nothing
-// could find it.
+// Read returns the recorded result. The value exists only in state, so without a result it does not exist.
 func (drawn) Read(_ context.Context, r *model.Request) (model.Observed, bool, error) {
 	result, ok := recorded(r)
 	if !ok {
@@ -132,8 +130,7 @@ func (p *Provider) password(r *model.Request) (string, error) {
 	return string(out), nil
 }
 
-// sizeOf reads a size whose value may have come from a reference, which the schema
-// could not judge.
+// sizeOf reads and validates a size. The schema could not check it if it came from a reference.
 func sizeOf(r *model.Request, field string, most int64) (int, error) {
 	n, ok := r.Inputs[field].(int64)
 	if !ok || n < 1 || n > most {
@@ -150,8 +147,8 @@ func recorded(r *model.Request) (string, bool) {
 	return result, ok
 }
 
-// failed gives an error of an operation its type and node. What the source of
-// randomness says may pass with a retry.
+// failed wraps err in a ProviderError with the node, type and operation. An error from the source of randomness stays
+// retryable.
 func failed(op string, r *model.Request, err error) error {
 	e := model.Errorf(model.ProviderError, model.ClassOf(err), "random %s of '%s' failed: %w", op, r.Node.Type, err)
 	e.Op, e.ResourceType, e.NodeID = op, r.Node.Type, r.Node.ID

@@ -41,7 +41,7 @@ var schema = &model.ProviderSchema{
 	},
 }
 
-// generator is a type that makes its result once and keeps it until an input changes.
+// generator returns a resource type that generates its result once and keeps it until an input changes.
 func generator(class, doc string, inputs ...model.Field) *model.ResourceType {
 	t := &model.ResourceType{Name: "random." + class, Provider: "random", Class: class, Kind: model.KindResource, Doc: doc}
 	t.Fields = append(t.Fields, model.Field{
