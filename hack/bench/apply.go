@@ -58,7 +58,7 @@ func (s *site) observe(kind string) {
 	}
 }
 
-// applied is what one apply took.
+// applied holds the measurements of one apply.
 type applied struct {
 	Nodes           int
 	Took            time.Duration
@@ -66,7 +66,7 @@ type applied struct {
 	Peak            int64 // resident memory of the process, in bytes; 0 = not known
 }
 
-// NodesPerSecond counts nodes that are on disk.
+// NodesPerSecond returns the rate of durably recorded nodes.
 func (a applied) NodesPerSecond() float64 { return float64(a.Nodes) / a.Took.Seconds() }
 
 // apply runs a compilation.
@@ -91,11 +91,10 @@ func (s *site) apply(ctx context.Context, c *ir.Compilation) (applied, error) {
 	return a, nil
 }
 
-// noop is what finding out that nothing is to be done takes: piece by piece, as a whole,
-// and by what is remembered.
+// noop holds the timings of an apply without changes: by step, as a whole, and with the stored mark.
 type noop struct{ Load, Plan, Digest, Whole, Remembered time.Duration }
 
-// noop measures an apply of what is applied already.
+// noop measures the apply of an already applied config.
 func (s *site) noop(ctx context.Context, c *ir.Compilation) (n noop, err error) {
 	var snapshot *state.Snapshot
 	var p *plan.Plan
@@ -135,7 +134,7 @@ func (s *site) noop(ctx context.Context, c *ir.Compilation) (n noop, err error) 
 // loadQueries is how many statements, sent together, read the state.
 const loadQueries = 4
 
-// remembered finds out by one query.
+// remembered verifies that Unchanged answers with a single query.
 func (s *site) remembered(ctx context.Context, c *ir.Compilation) error {
 	before := s.queries.Load()
 	_, unchanged, err := s.engine.Unchanged(ctx, engine.UnchangedRequest{Compilation: c, Partition: s.partition, Store: s.store, Owner: owner})
@@ -145,7 +144,7 @@ func (s *site) remembered(ctx context.Context, c *ir.Compilation) error {
 	return err
 }
 
-// commitLatency is what one write takes that no other shares its commit with.
+// commitLatency measures a write that does not share its commit.
 func (s *site) commitLatency(ctx context.Context) (time.Duration, error) {
 	fence, err := s.store.TakeLock(ctx, s.partition, "latency", time.Hour)
 	if err != nil {
@@ -166,8 +165,7 @@ func (s *site) commitLatency(ctx context.Context) (time.Duration, error) {
 	return took, s.store.ClearHolder(ctx, s.partition, fence)
 }
 
-// floor is how many nodes a second are demanded of a machine (issue "Speed"): what a
-// commit may take is judged by the disk.
+// floor returns the required nodes per second. On a slow disk it is derived from the commit latency.
 func floor(sync, commit time.Duration) float64 {
 	if sync <= time.Millisecond {
 		return 5_000
@@ -175,7 +173,7 @@ func floor(sync, commit time.Duration) float64 {
 	return 0.6 * parallelism / (2 * commit.Seconds())
 }
 
-// syncLatency is what the disk below dir takes to make a small write last.
+// syncLatency measures a small durable write in dir.
 func syncLatency(dir string) (_ time.Duration, err error) {
 	f, err := os.Create(filepath.Join(dir, "sync-"+rand.Text()))
 	if err != nil {

@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// asChild is the variable under which this program is a process that applies one config:
-// its memory is that of nothing else.
+// asChild is the environment variable that makes this program apply one config, so that peak memory is measured in
+// isolation.
 const asChild = "ATLANTIDE_BENCH_APPLIES"
 
 // job is what a child applies, and where.
@@ -22,12 +22,12 @@ type job struct {
 	Config string
 	Nodes  int
 	Dir    string // on the disk that is measured
-	Repeat int    // how often nothing is to be done
-	// Frozen stops the engine's clock, so that no stall of the machine adds a probe to what is counted.
+	Repeat int    // number of no-op applies
+	// Frozen stops the engine's clock, so that a stalled machine cannot add fence checks to the query count.
 	Frozen bool
 }
 
-// figures are what it measured.
+// figures holds the measurements of a job.
 type figures struct {
 	Config  string
 	Create  applied
@@ -64,7 +64,7 @@ func inChild(ctx context.Context, j job) (*figures, error) {
 	return f, nil
 }
 
-// serve is the child.
+// serve is the main function of the child process.
 func serve(ctx context.Context, in io.Reader, out io.Writer) error {
 	var j job
 	if err := json.NewDecoder(in).Decode(&j); err != nil {
@@ -115,7 +115,7 @@ func (j job) measure(ctx context.Context) (*figures, error) {
 	return f, nil
 }
 
-// nothing are the medians.
+// nothing returns the median timings of the no-op applies.
 func (f *figures) nothing() noop {
 	median := func(of func(noop) time.Duration) time.Duration {
 		if len(f.Nothing) == 0 {
@@ -135,7 +135,7 @@ func (f *figures) nothing() noop {
 	}
 }
 
-// String is the row of the table.
+// String returns the row of the table.
 func (f *figures) String() string {
 	least, n := floor(f.Sync, f.Commit), f.nothing()
 	return fmt.Sprintf("| %s | %.0f | %.0f | %s | %s | %d | %.0f MB | %s | %s | %s | %s | %s |",

@@ -12,12 +12,12 @@ import (
 	"time"
 )
 
-// commandNodes is how many resources a config declares that the command line is measured with.
+// commandNodes is the number of resources in the command-line benchmarks.
 const commandNodes = 5_000
 
-// runCommands measures the command line as a process on SQLite, beside a plain loop that makes
-// the same files durable. They take turns, so that all meet the same disk. Nothing is deleted
-// before the end: ext4 is slow to allocate inodes after many were freed.
+// runCommands benchmarks the command line on SQLite against a plain loop that writes the same files durably. The runs
+// are interleaved so that all see the same disk conditions. Nothing is deleted until the end, because ext4 allocates
+// inodes slowly after many were freed.
 func runCommands(ctx context.Context, w io.Writer, program string, count int) (err error) {
 	if program, err = filepath.Abs(program); err != nil {
 		return err

@@ -1,5 +1,4 @@
-// Command bench measures how long configs take to compile, from text to IR and hashes,
-// and what that allocates, and how long they take to apply:
+// Command bench measures the time and allocations of compiling configs, and the time of applying them:
 //
 //	go run ./hack/bench                    every workload compiled, medians of ten
 //	go run ./hack/bench -count 3 flat      those whose name begins with flat
@@ -7,14 +6,11 @@
 //	go run ./hack/bench -cli bin/atlantide the command line beside a plain loop
 //	go test -run '^$' -bench . ./hack/bench    the same workloads as benchmarks
 //
-// It prints the tables of docs/performance.md, all at the default GOGC. A compilation runs
-// on one core, and its time is processor time of the process, the collector's included,
-// which says more than the clock where others share the machine. An apply uses what cores
-// there are, works on a Postgres of its own that keeps what it committed, and its time is
-// the clock's.
+// It prints the tables of docs/performance.md, all at the default GOGC. A compilation runs on one core and is measured
+// in CPU time, including garbage collection, which is more stable than wall time on a shared machine. An apply uses all
+// cores and a private, durable Postgres, and is measured in wall time.
 //
-// It owns the workloads. It must never know how the engine works inside: it uses the
-// façade and the built-in providers.
+// It owns the workloads. It must never know the engine's internals: it uses the façade and the built-in providers.
 package main
 
 import (
@@ -71,7 +67,7 @@ func runApplies(ctx context.Context, w io.Writer, count int) (err error) {
 	defer os.RemoveAll(dir) //nolint:errcheck // an empty folder that is left over hurts nobody
 	fmt.Fprintln(w, "| config/resources | durable nodes/s | demanded | fdatasync | commit alone | commits | peak memory | nothing to do: load | plan | digest | whole | remembered |")
 	fmt.Fprintln(w, "|---|---|---|---|---|---|---|---|---|---|---|---|")
-	// The first one is for the server alone: its log has to grow before it is used again.
+	// The first run only warms up the server, whose WAL must grow before it is recycled.
 	for i, config := range []string{"nulls", "nulls", "ids"} {
 		dsn, err := server.NewDatabase(ctx)
 		if err != nil {
@@ -88,7 +84,7 @@ func runApplies(ctx context.Context, w io.Writer, count int) (err error) {
 	return nil
 }
 
-// appliedNodes is how many resources a config declares that is applied.
+// appliedNodes is the number of resources in the apply benchmarks.
 const appliedNodes = 10_000
 
 func run(w io.Writer, count int, prefixes []string) error {

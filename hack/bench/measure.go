@@ -50,7 +50,7 @@ func (c *compiler) sample(w *workload) (sample, error) {
 	return sample{spent, after.TotalAlloc - before.TotalAlloc, after.Mallocs - before.Mallocs}, err
 }
 
-// processorTime is what the process has used so far, in user mode and in the kernel.
+// processorTime returns the user and system CPU time of the process.
 func processorTime() time.Duration {
 	var usage syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
@@ -59,7 +59,7 @@ func processorTime() time.Duration {
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
-// String is the row of the table.
+// String returns the row of the table.
 func (m *measurement) String() string {
 	n := len(m.times)
 	median := (m.times[(n-1)/2] + m.times[n/2]) / 2
@@ -68,7 +68,7 @@ func (m *measurement) String() string {
 		float64(m.last.bytes)/1e6, m.last.bytes/uint64(m.nodes), float64(m.last.objects)/1e3, m.last.objects/uint64(m.nodes))
 }
 
-// short is a duration to three digits, about.
+// short formats a duration with about three digits.
 func short(d time.Duration) string {
 	ms := float64(d.Microseconds()) / 1e3
 	switch {

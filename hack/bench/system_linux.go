@@ -7,11 +7,10 @@ import (
 	"syscall"
 )
 
-// datasync makes what was written to f last, as Postgres does (wal_sync_method).
+// datasync flushes f to disk the way Postgres does (wal_sync_method).
 func datasync(f *os.File) error { return syscall.Fdatasync(int(f.Fd())) }
 
-// peakMemory is the most memory that this process has had resident, in bytes; 0 = the
-// system does not say.
+// peakMemory returns the peak resident memory of the process in bytes, or 0 if it is unknown.
 func peakMemory() int64 {
 	text, err := os.ReadFile("/proc/self/status")
 	if err != nil {

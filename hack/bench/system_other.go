@@ -4,7 +4,7 @@ package main
 
 import "os"
 
-// datasync makes what was written to f last.
+// datasync flushes f to disk.
 func datasync(f *os.File) error { return f.Sync() }
 
 // peakMemory is not known here.

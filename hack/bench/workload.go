@@ -23,7 +23,7 @@ type workload struct {
 //go:embed all:configs
 var embedded embed.FS
 
-// workloads are what is measured, in the order of the table.
+// workloads returns what is measured, in the order of the table.
 func workloads() []workload {
 	return []workload{
 		fromFile("flat", 1_000),
@@ -46,12 +46,12 @@ func config(name string) string {
 	return string(text)
 }
 
-// fromFile is a config that declares as many resources as its input says.
+// fromFile returns a config that declares as many resources as its input says.
 func fromFile(name string, nodes int) workload {
 	return workload{name: fmt.Sprintf("%s/%d", name, nodes), text: config(name), nodes: nodes}
 }
 
-// lines is a config without a loop: what it costs is to read, check and lower.
+// lines returns a config without loops, whose cost is dominated by parsing, checking and lowering.
 func lines(n int) workload {
 	var b strings.Builder
 	b.WriteString("from atlantide.core import Stack\nfrom atlantide.providers.local import File\n\nwith Stack('s', region='eu-west-1'):\n    file_0 = File('first', path='first', content='x')\n")
@@ -61,7 +61,7 @@ func lines(n int) workload {
 	return workload{name: fmt.Sprintf("lines/%d", n), text: b.String(), nodes: n}
 }
 
-// Beyond what any workload needs, so that all of them can grow.
+// Evaluation limits, generous enough for the workloads to grow.
 const (
 	fuel   = 100_000_000
 	memory = 4 << 30

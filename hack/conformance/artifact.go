@@ -25,9 +25,8 @@ func (w *world) compareGraph(cmp *comparison, got *ir.Compilation) error {
 	return nil
 }
 
-// compareArtifact compares the file that a build writes, and what is loaded from it with
-// what it was built from. No file is recorded of an output that holds a handle which the
-// recording implementation could not carry.
+// compareArtifact compares the built artifact with the expected file, and checks that loading it restores the
+// compilation. A vector has no expected file if its recording implementation could not store a handle in an output.
 func (w *world) compareArtifact(cmp *comparison, got *ir.Compilation) error {
 	data, err := w.engine.Build(got, engine.BuildOptions{})
 	if err != nil {
@@ -49,8 +48,8 @@ func (w *world) compareArtifact(cmp *comparison, got *ir.Compilation) error {
 	return cmp.value("hashes of what is loaded", textMap(got.Hashes), textMap(loaded.Hashes))
 }
 
-// compiled is what a step plans: its config, or, for a deploy, what is loaded from an
-// artifact of it that was tampered with.
+// compiled returns the compilation that a step plans. For a deploy it builds an artifact, applies the step's tampering
+// and loads the result.
 func (w *world) compiled(ctx context.Context, s step) (*ir.Compilation, error) {
 	compilation, err := w.compile(ctx, s.Config, s.Inputs, s.Envs)
 	if err != nil || s.Op != opDeploy {
@@ -66,8 +65,8 @@ func (w *world) compiled(ctx context.Context, s step) (*ir.Compilation, error) {
 	return w.engine.LoadArtifact(data, engine.ArtifactOptions{Source: w.tree})
 }
 
-// tampered sets dotted paths in a file; a place in a list is its number, and what does not
-// exist yet is made.
+// tampered sets values at dotted paths in a JSON file. List elements are addressed by index, and missing objects are
+// created.
 func tampered(data []byte, values map[string]any) ([]byte, error) {
 	if len(values) == 0 {
 		return data, nil
@@ -86,7 +85,7 @@ func tampered(data []byte, values map[string]any) ([]byte, error) {
 	return json.Marshal(file)
 }
 
-// put is what is at a place with the value at a path below it.
+// put sets value at path within at and returns the result.
 func put(at any, path []string, value any) (any, error) {
 	if len(path) == 0 {
 		return value, nil

@@ -20,8 +20,7 @@ type testCase struct {
 	want map[string]any // expected.json, numbers as json.Number
 }
 
-// kind is how a case is run; it shows in what the case's folder holds, so that a
-// folder of cases may have any name.
+// kind is how a case is run. It is inferred from the case's files, so directory names do not matter.
 type kind int
 
 const (
@@ -71,7 +70,7 @@ type step struct {
 // opDeploy is the step that applies an artifact of its config.
 const opDeploy = "deploy"
 
-// Facets of a case that compiles. Others have plan, error, or a facet a step.
+// Facets of a case that compiles. Other cases have the facet plan, error, or one per step.
 const (
 	facetIR       = "ir"
 	facetHashes   = "hashes"
@@ -88,7 +87,7 @@ const (
 
 func facetStep(i int) string { return "step " + strconv.Itoa(i+1) }
 
-// facets lists what the case says, in the order in which it is shown.
+// facets returns the facets that the case checks, in display order.
 func (c *testCase) facets() []string {
 	switch {
 	case c.kind == kindSequence:
@@ -108,7 +107,7 @@ func (c *testCase) facets() []string {
 	}
 }
 
-// all is the same verdict on every facet: "" = passed.
+// all returns the same result for every facet. An empty diff is a pass.
 func (c *testCase) all(diff string) []result {
 	var results []result
 	for _, facet := range c.facets() {

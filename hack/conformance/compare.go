@@ -14,8 +14,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// comparison collects the differences of one case; what <<any:N>> stands for is kept
-// from step to step.
+// comparison collects the differences of one case. Bindings of <<any:N>> placeholders persist across steps.
 type comparison struct {
 	values map[string]string // <<any:N>> → JSON of the value it stands for
 	names  map[string]string // the other way round
@@ -115,7 +114,8 @@ func (c *comparison) equal(path string, want, got any, partial bool) {
 	c.differ(path, want, got)
 }
 
-// bind holds <<any:N>> to one value, and no two of them to the same.
+// bind requires that each <<any:N>> always matches the same value, and that different placeholders match different
+// values.
 func (c *comparison) bind(path, name string, got any) {
 	value := show(got)
 	if known, ok := c.values[name]; ok {
@@ -131,7 +131,7 @@ func (c *comparison) bind(path, name string, got any) {
 	c.values[name], c.names[value] = value, name
 }
 
-// sameNumber keeps integers and floats apart; the spelling of a float is free.
+// sameNumber compares two numbers. An integer never equals a float, and floats are compared by value.
 func sameNumber(a, b json.Number) bool {
 	aFloat, bFloat := strings.ContainsAny(a.String(), ".eE"), strings.ContainsAny(b.String(), ".eE")
 	if aFloat != bFloat {
@@ -145,7 +145,7 @@ func sameNumber(a, b json.Number) bool {
 	return errX == nil && errY == nil && math.Float64bits(x) == math.Float64bits(y)
 }
 
-// contains compares the words that a text must hold.
+// contains requires text to contain each of words.
 func (c *comparison) contains(path string, words any, text string) {
 	list, _ := words.([]any)
 	for _, word := range list {
@@ -176,7 +176,7 @@ func join(path, key string) string {
 	return path + " › " + key
 }
 
-// tree is a value of the engine as decoded JSON, integers and floats kept apart.
+// tree converts a model.Value to decoded JSON, keeping integers and floats apart.
 func tree(v model.Value) (any, error) {
 	v, err := model.NormalizeJSON(v)
 	if err != nil {
@@ -191,7 +191,7 @@ func tree(v model.Value) (any, error) {
 	return out, err
 }
 
-// texts is a list of strings as decoded JSON; nil is empty.
+// texts returns a list of strings as decoded JSON; nil is empty.
 func texts(list []string) []any {
 	out := make([]any, len(list))
 	for i, s := range list {
@@ -200,7 +200,7 @@ func texts(list []string) []any {
 	return out
 }
 
-// without is a copy that lacks keys.
+// without returns a copy that lacks keys.
 func without(m map[string]any, keys ...string) map[string]any {
 	out := make(map[string]any, len(m))
 	maps.Copy(out, m)

@@ -109,7 +109,7 @@ func (w *world) compareFacet(cmp *comparison, facet string, got *ir.Compilation)
 	}
 }
 
-// compareIR holds the document, its bytes and its hash together.
+// compareIR compares the IR document, its canonical bytes and its hash.
 func (c *testCase) compareIR(cmp *comparison, got *ir.Compilation) error {
 	hash, bytesFile := c.want["ir_hash"], "ir.canonical.json"
 	if rfc8785, ok := c.want["rfc8785"].(map[string]any); ok {

@@ -8,9 +8,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// failure compares an error with the failure keys of expected.json; otherwise says
-// what happened in its place. A null line or column, and an absent key, are not
-// compared.
+// failure compares err with the failure keys of expected.json. otherwise describes what happened if err is nil. Absent
+// keys and a null line or column are not compared.
 func (c *comparison) failure(want map[string]any, err error, otherwise string) {
 	if err == nil {
 		c.diffs = append(c.diffs, fmt.Sprintf("error\n- %v\n+ none: %s", want["error"], otherwise))

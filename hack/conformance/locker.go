@@ -8,8 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state/memory"
 )
 
-// locker is the lock of a world that has one run at a time: nobody else can hold or
-// take it, so that it only mints epochs.
+// locker is an uncontended lock that only mints epochs. A case has one run at a time.
 type locker struct {
 	store     *memory.Store
 	partition string

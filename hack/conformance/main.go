@@ -81,7 +81,7 @@ func run(ctx context.Context, w io.Writer, dirs []string) (bool, error) {
 	return failed == 0, nil
 }
 
-// printFailures says once what several facets of a case have in common.
+// printFailures prints the failures of a case, grouping facets with the same diff.
 func printFailures(w io.Writer, c *testCase, failed []result) {
 	var order []string
 	facets := map[string][]string{}

@@ -77,7 +77,7 @@ func (c *comparison) plan(want any, p *plan.Plan, partial bool) {
 	got, _ := payload.(map[string]any)
 	expected, _ := want.(map[string]any)
 	c.equal("plan", without(expected, "changes", "violations", "warnings_contain"), without(got, "changes", "violations", "warnings", "outputs_changed"), partial)
-	// What has a rule of its own.
+	// These keys have their own comparison rules.
 	if changes, ok := expected["changes"]; ok || !partial {
 		c.changes(changes, got["changes"], partial)
 	}
@@ -129,7 +129,7 @@ func (c *comparison) violations(want, got any) {
 	}
 }
 
-// warnings are word lists, one a warning, in order.
+// warnings compares the warnings in order, each against a list of words that it must contain.
 func (c *comparison) warnings(want, got any) {
 	wanted, _ := want.([]any)
 	given, _ := got.([]any)

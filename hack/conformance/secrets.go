@@ -9,9 +9,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
 )
 
-// vault is the keyfile store of a case and its install key, in a folder of their own:
-// they are no part of the working directory. Where a case names neither, nothing is defined
-// and there is no key.
+// vault is the secret store and install key of a case, kept outside the working directory. If the case defines neither,
+// there are no secrets and no key.
 type vault struct {
 	dir   string
 	store *secrets.Keyfile
@@ -60,7 +59,7 @@ func (v *vault) fill(ctx context.Context, values map[string]string) error {
 	return nil
 }
 
-// session is what one run of a partition sees.
+// session returns the secrets session for one run.
 func (v *vault) session(partition string) (*secrets.Session, error) {
 	registry, err := secrets.NewRegistry("", v.store)
 	if err != nil {

@@ -27,9 +27,8 @@ func (w *world) keep(s step, p *plan.Plan) {
 	}
 }
 
-// approved is the digest of the plan that a step's run has to come to; "" where the step
-// names none. A fresh plan that is another one is what the run itself would refuse, told
-// with what differs.
+// approved returns the digest of the plan that the step names as approved, or "". If the fresh plan differs, it returns
+// the drift error that the run would, with the differences.
 func (w *world) approved(s step, fresh *plan.Plan) (digest string, err error) {
 	if s.Approved == "" {
 		return "", nil
@@ -44,8 +43,8 @@ func (w *world) approved(s step, fresh *plan.Plan) (digest string, err error) {
 	return shown.ChangesetDigest()
 }
 
-// runSequence runs the steps one after another in one world. After a step that is
-// not as it should be the world is another one, so that the rest proves nothing.
+// runSequence runs the steps in order in one world. After a failed step the state is wrong, so the remaining steps fail
+// without running.
 func (w *world) runSequence(ctx context.Context) []result {
 	c := w.testCase
 	steps := c.want["steps"].([]any)
@@ -67,7 +66,7 @@ func (w *world) runSequence(ctx context.Context) []result {
 	return results
 }
 
-// outcome is what a step did; what stayed nil does not exist.
+// outcome holds the results of a step. Fields that do not apply are nil.
 type outcome struct {
 	plan     func(cmp *comparison, want any, partial bool)
 	report   *apply.Report

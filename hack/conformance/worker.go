@@ -18,8 +18,7 @@ import (
 // caseTimeout is what one case may take; they take milliseconds.
 const caseTimeout = 60 * time.Second
 
-// answers is the descriptor on which a worker answers; its standard output and error
-// are the engine's.
+// answers is the file descriptor for a worker's results, which leaves stdout and stderr to the engine.
 const answers = 3
 
 // runAll runs cases in worker processes, so that a panic, a stack overflow or a hang
@@ -135,12 +134,12 @@ func (w *worker) stop() {
 		return
 	}
 	_ = w.in.Close()
-	_ = w.cmd.Wait() // how it ended is told by what it answered
+	_ = w.cmd.Wait() // the exit status adds nothing to the results
 	_ = w.out.Close()
 	*w = worker{timeout: w.timeout}
 }
 
-// serve is the worker's side: a case's folder a line in, its results a line out.
+// serve is the worker's loop. It reads one case directory per line and writes one line of results for each.
 func serve(in io.Reader, out io.Writer) error {
 	lines := bufio.NewScanner(in)
 	answer := json.NewEncoder(out)

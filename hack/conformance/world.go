@@ -21,8 +21,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/providers/local"
 )
 
-// world is what one case runs in: an empty working directory that first receives the
-// case's files, an empty store, and an engine over both.
+// world is the environment of one case: a working directory with the case's files, an empty store, and an engine that
+// uses both.
 type world struct {
 	testCase  *testCase
 	dir       string
@@ -85,8 +85,8 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// compareWorld compares what stands after a step; a key that is absent is not
-// compared. files and committed_outputs are complete even in a partial case.
+// compareWorld compares files and state after a step. Absent keys are not compared. files and committed_outputs must
+// match completely even in a partial case.
 func (w *world) compareWorld(ctx context.Context, cmp *comparison, want map[string]any, partial bool) error {
 	if expected, ok := want["files"]; ok {
 		files, err := w.files()
@@ -126,7 +126,7 @@ func (w *world) compareWorld(ctx context.Context, cmp *comparison, want map[stri
 	return nil
 }
 
-// open opens what lies sealed: a vector says what a value is, and not how it is kept.
+// open unseals the values in s, because vectors give plain values.
 func (w *world) open(s *state.Snapshot) error {
 	session, err := w.secrets.session(w.partition)
 	if err != nil {
@@ -148,7 +148,7 @@ func (w *world) open(s *state.Snapshot) error {
 	return nil
 }
 
-// files is the whole working directory: path → text, an empty folder as "NAME/" → null.
+// files returns the whole working directory: path → text, an empty folder as "NAME/" → null.
 func (w *world) files() (map[string]any, error) {
 	files := map[string]any{}
 	err := filepath.WalkDir(w.dir, func(path string, entry fs.DirEntry, err error) error {
@@ -174,7 +174,7 @@ func (w *world) files() (map[string]any, error) {
 	return files, err
 }
 
-// columns are the rows as decoded JSON, in the columns that the vectors compare.
+// columns returns the rows as decoded JSON, in the columns that the vectors compare.
 func columns(s *state.Snapshot) (map[string]any, error) {
 	rows := map[string]any{}
 	for id, r := range s.Rows {
@@ -199,8 +199,8 @@ func object(m map[string]any) map[string]any {
 	return m
 }
 
-// withoutSecrets takes out of the expected rows what depends on the implementation: the
-// digests of secrets, and the salted ones of references, whose keys are compared.
+// withoutSecrets removes implementation-specific values from the expected rows: secret digests, and salted reference
+// digests, of which only the keys are compared.
 func withoutSecrets(want any, got map[string]any) (map[string]any, error) {
 	rows, ok := want.(map[string]any)
 	if !ok {

@@ -21,7 +21,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
-// Who the operator is; config/rbac binds it.
+// The operator's service account, as bound by config/rbac.
 const (
 	operatorNamespace = "atlantide-system"
 	operatorAccount   = "atlantide-operator"
@@ -139,7 +139,7 @@ func (d *demo) startManager(kubeconfig, dsn string) error {
 	}
 	d.manager, d.managerDone = cmd, make(chan struct{})
 	go func() {
-		_ = cmd.Wait() // its end is the news; the log says why
+		_ = cmd.Wait() // the log has the reason for the exit
 		close(d.managerDone)
 	}()
 	return nil
@@ -167,7 +167,7 @@ func (d *demo) accountKubeconfig(ctx context.Context) (string, error) {
 	return file, clientcmd.WriteToFile(*config, file)
 }
 
-// freeAddress is a loopback address that was free a moment ago.
+// freeAddress returns a loopback address that was free a moment ago.
 func freeAddress() (string, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 // namespace is where the demo's Stacks live.
 const namespace = "default"
 
-// demo is what was started so far.
+// demo holds the servers and processes started so far.
 type demo struct {
 	out      *narrator
 	root     string // the repository
@@ -80,7 +80,7 @@ func (d *demo) explain() {
 	d.out.output(strings.Join(lines[max(0, len(lines)-30):], "\n"))
 }
 
-// kubectl runs what it shows, as the cluster's administrator.
+// kubectl prints and runs a kubectl command as the cluster's administrator.
 func (d *demo) kubectl(ctx context.Context, args ...string) (string, error) {
 	d.out.command("kubectl " + shellWords(args))
 	var text string
@@ -92,7 +92,7 @@ func (d *demo) kubectl(ctx context.Context, args ...string) (string, error) {
 	return text, err
 }
 
-// ask is kubectl unseen, for what the demo itself wants to know.
+// ask runs kubectl without printing anything.
 func (d *demo) ask(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, d.cluster.Kubectl, args...)
 	cmd.Dir = d.root
@@ -110,7 +110,7 @@ func (d *demo) field(ctx context.Context, stack, path string) (string, error) {
 	return d.ask(ctx, "get", "stack", stack, "-o", "jsonpath={"+path+"}")
 }
 
-// eventually asks until the condition holds; its last complaint is the error.
+// eventually polls until condition returns nil. On timeout it returns the last error.
 func (d *demo) eventually(ctx context.Context, what string, patience time.Duration, condition func(context.Context) error) error {
 	return d.out.during(what, func() error {
 		ctx, cancel := context.WithTimeout(ctx, patience)
@@ -133,7 +133,7 @@ func (d *demo) eventually(ctx context.Context, what string, patience time.Durati
 	})
 }
 
-func (d *demo) managerEnded() <-chan struct{} { return d.managerDone } // nil, and so never, before it runs
+func (d *demo) managerEnded() <-chan struct{} { return d.managerDone } // nil, which blocks forever, until the manager starts
 
 // showFiles shows a folder's files with their content.
 func (d *demo) showFiles(dir string) error {

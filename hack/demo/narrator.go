@@ -53,7 +53,7 @@ func (n *narrator) bold(text string) string {
 	return "\x1b[1m" + text + "\x1b[0m"
 }
 
-// during runs work; from two seconds on a line says what it waits for.
+// during runs work, and shows a progress line if it takes more than two seconds.
 func (n *narrator) during(what string, work func() error) error {
 	const patience = 2 * time.Second
 	begun := time.Now()

@@ -2,8 +2,8 @@ package main
 
 import "syscall"
 
-// ownGroup keeps a terminal's Ctrl-C from the child, whose end the demo decides; it
-// still dies with the demo.
+// ownGroup puts the child in its own process group, so that Ctrl-C reaches only the demo. The child still dies with the
+// demo.
 func ownGroup() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGTERM}
 }

@@ -4,5 +4,5 @@ package main
 
 import "syscall"
 
-// ownGroup keeps a terminal's Ctrl-C from the child, whose end the demo decides.
+// ownGroup puts the child in its own process group, so that Ctrl-C reaches only the demo.
 func ownGroup() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }

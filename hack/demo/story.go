@@ -260,7 +260,7 @@ func (d *demo) showPlan(ctx context.Context, stack string) error {
 	return err
 }
 
-// dirOf is the folder of a Stack's files.
+// dirOf returns the folder of a Stack's files.
 func (d *demo) dirOf(ctx context.Context, stack string) (string, error) {
 	partition, err := d.field(ctx, stack, ".status.state.key")
 	return filepath.Join(d.dataRoot, namespace, partition), err

@@ -21,7 +21,7 @@ import (
 // EnvAssets names the folder of etcd and kube-apiserver to use instead of ours.
 const EnvAssets = "KUBEBUILDER_ASSETS"
 
-// ControlPlaneOptions say how much of a cluster is wanted.
+// ControlPlaneOptions selects the parts of a control plane.
 type ControlPlaneOptions struct {
 	// ControllerManager also runs kube-controller-manager (namespaces are deleted,
 	// garbage is collected, service accounts exist) and turns ServiceAccount
@@ -37,7 +37,7 @@ type ControlPlane struct {
 	RESTConfig *rest.Config
 	// KubeconfigFile is the same for kubectl.
 	KubeconfigFile string
-	// Kubectl is a kubectl that fits: of the dev cluster, else of PATH; may be "".
+	// Kubectl is the path of the dev cluster's kubectl, else of the one in PATH, else "".
 	Kubectl string
 
 	env     *envtest.Environment
@@ -100,8 +100,8 @@ func (c *ControlPlane) start(ctx context.Context, assets string, o ControlPlaneO
 	return nil
 }
 
-// bind writes the program that envtest starts: it notes its process id, binds itself
-// to its parent where the system can (envtest does not) and becomes the server.
+// bind writes a wrapper script for envtest to start. The script records its process id, sets a parent-death signal
+// where possible, which envtest does not, and execs the server.
 func (c *ControlPlane) bind(assets, name string) (string, error) {
 	target := filepath.Join(assets, name)
 	become := "exec " + quote(target) + ` "$@"`
@@ -115,7 +115,7 @@ func (c *ControlPlane) bind(assets, name string) (string, error) {
 
 func (c *ControlPlane) pidFile(name string) string { return filepath.Join(c.dir, name+".pid") }
 
-// startControllerManager runs it until the service account of a pod exists.
+// startControllerManager starts kube-controller-manager and waits for the default service account.
 func (c *ControlPlane) startControllerManager(ctx context.Context, assets string) error {
 	port, err := freePort()
 	if err != nil {
@@ -170,7 +170,7 @@ func (c *ControlPlane) PauseAPIServer() error {
 	return freeze(pid)
 }
 
-// ResumeAPIServer lets it go on.
+// ResumeAPIServer undoes PauseAPIServer.
 func (c *ControlPlane) ResumeAPIServer() error {
 	pid, err := c.apiServer()
 	if err != nil {
@@ -187,7 +187,7 @@ func (c *ControlPlane) apiServer() (pid int, err error) {
 	return strconv.Atoi(strings.TrimSpace(string(text)))
 }
 
-// Stop ends everything and removes all that it kept.
+// Stop stops all servers and removes their files.
 func (c *ControlPlane) Stop() error {
 	var errs []error
 	if c.manager != nil {
@@ -205,7 +205,7 @@ func (c *ControlPlane) Stop() error {
 	return errors.Join(errs...)
 }
 
-// assetsDir is the folder of the servers: KUBEBUILDER_ASSETS, else the dev cluster's.
+// assetsDir returns the folder of the servers: KUBEBUILDER_ASSETS, else the dev cluster's.
 func assetsDir(o ControlPlaneOptions) (string, error) {
 	dir, fix := os.Getenv(EnvAssets), "correct or unset "+EnvAssets
 	if dir == "" {
@@ -227,8 +227,7 @@ func assetsDir(o ControlPlaneOptions) (string, error) {
 	return dir, nil
 }
 
-// RepositoryRoot is the nearest folder upwards of the working directory that holds
-// the operator's go.mod.
+// RepositoryRoot returns the nearest directory, from the working directory upwards, that holds the operator's go.mod.
 func RepositoryRoot() (string, error) {
 	dir, err := os.Getwd()
 	if err != nil {

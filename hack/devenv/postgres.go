@@ -21,7 +21,7 @@ import (
 // EnvStateDSN names the server to use instead of a private one.
 const EnvStateDSN = "ATLANTIDE_STATE_DSN"
 
-// PostgresOptions say what the private server is for; the zero value suits tests.
+// PostgresOptions configures StartPostgres. The zero value suits tests.
 type PostgresOptions struct {
 	// Durable keeps fsync on. Tests leave it off.
 	Durable bool
@@ -81,10 +81,10 @@ func (p *Postgres) NewDatabase(ctx context.Context) (string, error) {
 	return u.String(), nil
 }
 
-// LogFile is where a private server logs to.
+// LogFile returns where a private server logs to.
 func (p *Postgres) LogFile() string { return filepath.Join(p.dir, "postgres.log") }
 
-// Stop ends a private server and removes all that it kept.
+// Stop stops a private server and removes its files.
 func (p *Postgres) Stop() error {
 	err := p.halt()
 	if p.dir == "" {
@@ -242,7 +242,7 @@ func (p *Postgres) command(ctx context.Context, name string, args ...string) *ex
 	return cmd
 }
 
-// unprivileged is who runs the server when we are root, whom it refuses.
+// unprivileged returns the user to run the server as, because Postgres refuses to run as root.
 func unprivileged() (*syscall.Credential, error) {
 	for _, name := range []string{"postgres", "nobody"} {
 		u, err := user.Lookup(name)
@@ -262,8 +262,8 @@ func unprivileged() (*syscall.Credential, error) {
 	return nil, errors.New("neither user postgres nor nobody exists: run as another user than root")
 }
 
-// traversableTemp is the temporary folder, or /tmp when another user could not walk
-// into it (a TMPDIR below root's home).
+// traversableTemp returns the temporary directory, or /tmp if other users cannot enter it, as with a TMPDIR below
+// root's home.
 func traversableTemp() (string, error) {
 	dir, err := filepath.Abs(os.TempDir())
 	if err != nil || os.Geteuid() != 0 {

@@ -21,8 +21,8 @@ type process struct {
 	done chan struct{} // closed when it has ended
 }
 
-// startProcess starts cmd in a process group of its own. The thread that starts it
-// stays until it ends: on Linux a child bound to its parent is bound to the thread.
+// startProcess starts cmd in its own process group. It keeps the starting thread alive until cmd exits, because Linux
+// sends the parent-death signal when that thread ends.
 func startProcess(cmd *exec.Cmd, deathSignal syscall.Signal) (*process, error) {
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
@@ -55,7 +55,7 @@ func (p *process) exited() bool {
 	}
 }
 
-// stop asks with each signal in turn, waiting up to patience after each.
+// stop sends each signal in turn, waiting up to patience after each.
 func (p *process) stop(patience time.Duration, signals ...syscall.Signal) error {
 	for _, sig := range signals {
 		if err := p.cmd.Process.Signal(sig); errors.Is(err, os.ErrProcessDone) {
@@ -125,8 +125,7 @@ func childrenOf(pid int) ([]int, error) {
 	return pids, nil
 }
 
-// freeze stops the processes and returns once none of their threads runs: a stop
-// signal is only on its way when kill returns.
+// freeze sends SIGSTOP and waits until all threads have stopped, because signals are delivered asynchronously.
 func freeze(pids ...int) error {
 	if err := signalEach(syscall.SIGSTOP, pids); err != nil {
 		return err
@@ -158,7 +157,7 @@ func signalEach(sig syscall.Signal, pids []int) error {
 	return errors.Join(errs...)
 }
 
-// freePort is a loopback port that was free a moment ago.
+// freePort returns a loopback port that was free a moment ago.
 func freePort() (int, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -168,7 +167,7 @@ func freePort() (int, error) {
 	return l.Addr().(*net.TCPAddr).Port, nil
 }
 
-// poll asks ready every 50 ms until it says yes, ctx ends or the process does.
+// poll calls ready every 50 ms until it returns nil, ctx is done or the process exits.
 func poll(ctx context.Context, p *process, ready func(context.Context) error) error {
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
@@ -187,7 +186,7 @@ func poll(ctx context.Context, p *process, ready func(context.Context) error) er
 	}
 }
 
-// tail is the end of a log file, for an error that has to explain itself.
+// tail returns the end of a log file, for error messages.
 func tail(file string) string {
 	const limit = 2000
 	data, err := os.ReadFile(file)

@@ -80,7 +80,7 @@ func stopShared() error {
 	return errors.Join(errs...)
 }
 
-// SharedPostgres is the server that Main started.
+// SharedPostgres returns the server that Main started.
 func SharedPostgres(t testing.TB) *Postgres {
 	t.Helper()
 	if shared.postgres == nil {
@@ -89,7 +89,7 @@ func SharedPostgres(t testing.TB) *Postgres {
 	return shared.postgres
 }
 
-// Database is the DSN of a new, empty database on the shared server.
+// Database returns the DSN of a new, empty database on the shared server.
 func Database(t testing.TB) string {
 	t.Helper()
 	dsn, err := SharedPostgres(t).NewDatabase(t.Context())
@@ -99,7 +99,7 @@ func Database(t testing.TB) string {
 	return dsn
 }
 
-// Cluster is the control plane that Main started.
+// Cluster returns the control plane that Main started.
 func Cluster(t testing.TB) *ControlPlane {
 	t.Helper()
 	if shared.cluster == nil {

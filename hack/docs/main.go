@@ -1,10 +1,10 @@
-// Command docs writes docs/resources.md, what a config can declare, and providers/schema.json,
-// the same for programs, from the schemas of the providers:
+// Command docs generates docs/resources.md and its machine-readable form, providers/schema.json, from the providers'
+// schemas:
 //
 //	docs ROOT
 //
-// It owns the form of that page; its content is the schemas' own. Its tests hold the other
-// pages to what compiles. It must never know a particular type.
+// It owns the layout of that page; the content comes from the schemas. Its tests check that the examples on other pages
+// compile. It must never know a particular resource type.
 package main
 
 import (

@@ -8,7 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// structured writes the values that fields are made of, each once.
+// structured documents each structured type once.
 func (p *page) structured(s *model.ProviderSchema) {
 	var found []*model.NestedType
 	seen := map[string]bool{}
@@ -76,7 +76,7 @@ func members(c *model.Constant) string {
 	return strings.Join(texts, ", ")
 }
 
-// constructed is a structured value as a config would write it.
+// constructed returns a structured value as a config would write it.
 func constructed(c *model.Constant) string {
 	given, _ := c.Value.(map[string]any)
 	var args []string
@@ -119,7 +119,7 @@ func signature(h *model.Helper) string {
 	return h.Name + "(" + strings.Join(params, ", ") + ")"
 }
 
-// components writes what is declared in the language itself, as its source says it.
+// components documents a provider's components from their source.
 func (p *page) components(s *model.ProviderSchema) error {
 	for i := range s.Components {
 		c := &s.Components[i]
@@ -133,7 +133,7 @@ func (p *page) components(s *model.ProviderSchema) error {
 	return nil
 }
 
-// declared is what the source of a component says to whoever uses it.
+// declared is the public interface of a component.
 type declared struct {
 	doc           string
 	params, attrs []string
@@ -181,7 +181,7 @@ func docstring(body []syntax.Stmt) string {
 	return strings.TrimSpace(s)
 }
 
-// params are the parameters after self, a default as a literal.
+// params returns the parameters after self, with their literal defaults.
 func params(def *syntax.FunctionDef) []string {
 	var out []string
 	keyword := false
@@ -200,7 +200,7 @@ func params(def *syntax.FunctionDef) []string {
 	return out
 }
 
-// attributes are those that __init__ sets on the object.
+// attributes returns the attributes that __init__ sets.
 func attributes(def *syntax.FunctionDef) []string {
 	var out []string
 	for _, stmt := range def.Body {

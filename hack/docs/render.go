@@ -40,7 +40,7 @@ func (p *page) table(header []string, rows [][]string) {
 	}
 }
 
-// render is the whole page.
+// render returns the whole page.
 func render(schemas []*model.ProviderSchema) (string, error) {
 	p := &page{}
 	p.WriteString(head + "\n")
@@ -69,7 +69,7 @@ func link(text, heading string) string {
 	return "[" + code(text) + "](#" + anchor(heading) + ")"
 }
 
-// anchor is the one that a heading of that text gets.
+// anchor returns the Markdown anchor of a heading.
 func anchor(heading string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(strings.ToLower(heading), ".", ""), " ", "-")
 }
@@ -110,7 +110,7 @@ func (p *page) resourceType(t *model.ResourceType) {
 	p.notes(t)
 }
 
-// notes is what is true of a type as a whole.
+// notes writes the notes that apply to a whole type.
 func (p *page) notes(t *model.ResourceType) {
 	var notes []string
 	for _, r := range t.Rules {
@@ -132,7 +132,7 @@ func (p *page) notes(t *model.ResourceType) {
 
 func code(s string) string { return "`" + s + "`" }
 
-// absent is what a field that is left out holds.
+// absent describes the value of an omitted field.
 func absent(f *model.Field) string {
 	switch {
 	case f.Required && f.PhysicalName:
@@ -159,7 +159,7 @@ func change(t *model.ResourceType, f *model.Field) string {
 	return "updates"
 }
 
-// meaning is a field's doc and what its declaration adds.
+// meaning returns a field's doc followed by its constraints.
 func meaning(f *model.Field) string {
 	parts := []string{f.Doc}
 	for t := &f.Type; t != nil; t = t.Elem {

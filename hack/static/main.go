@@ -1,7 +1,6 @@
-// Command static fails when a program needs a loader or a library of the machine that it
-// runs on: an image without either could not start it.
+// Command static fails if a program is dynamically linked, because it could not start in an image without a loader.
 //
-// It must never know which programs there are.
+// It must never know which programs exist.
 package main
 
 import (
@@ -24,7 +23,7 @@ func main() {
 	}
 }
 
-// check passes over what is no ELF file: other systems have no such programs.
+// check fails if path is an ELF file that needs a loader. Other formats are ignored.
 func check(path string) error {
 	f, err := elf.Open(path)
 	if _, other := errors.AsType[*elf.FormatError](err); other {

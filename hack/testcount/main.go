@@ -2,12 +2,11 @@
 //
 //	testcount [-beside COMMAND]... [-and COMMAND]... -- GO-TEST-ARGUMENT...
 //
-// It prints each package as it ends and everything that a failed test said, and runs
-// each COMMAND through the shell, at the same time or after, to add what its closing
-// line "N passed, N failed" counts. It closes with one such line of its own and exits 1 when
-// anything failed.
+// It prints each package as it finishes, and the output of failed tests. Each COMMAND runs in a shell, concurrently
+// with -beside or afterwards with -and, and the counts in its last line, "N passed, N failed", are added. testcount
+// ends with such a line for the total and exits 1 if anything failed.
 //
-// It must never know which tests or commands there are.
+// It must never know which tests or commands exist.
 package main
 
 import (
@@ -97,7 +96,7 @@ type emptyReader struct{}
 
 func (emptyReader) Read([]byte) (int, error) { return 0, io.EOF }
 
-// ticker is a writer that says so itself when nothing was written for a while.
+// ticker is a writer that prints a progress line after a period of silence.
 type ticker struct {
 	mu    sync.Mutex
 	w     io.Writer

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// tally counts results and writes what a person needs to see of them.
+// tally counts test results and prints failures and summaries.
 type tally struct {
 	out            io.Writer
 	passed, failed int
@@ -73,9 +73,8 @@ type pkg struct {
 	output  map[string]*strings.Builder // test → what it said; "" = the package itself
 }
 
-// readEvents counts the tests of a "go test -json" stream: those without subtests,
-// and besides them a failed parent of passed subtests and a failed package (build
-// failure, panic, timeout) of passed tests.
+// readEvents counts the leaf tests of a "go test -json" stream. A parent test or package that fails although none of
+// its tests did (build failure, panic, timeout) counts as one more failure.
 func readEvents(t *tally, r io.Reader, wait func() error) {
 	packages := map[string]*pkg{}
 	builds := map[string]*strings.Builder{} // import path → compiler output
@@ -97,7 +96,7 @@ func readEvents(t *tally, r io.Reader, wait func() error) {
 			break
 		}
 	}
-	// What ended without a verdict, then an exit code that no event explains.
+	// Fail the packages that never finished, then any exit code that no event explains.
 	for _, name := range sortedKeys(packages) {
 		t.packageEvent(packages, builds, event{Action: "fail", Package: name})
 	}
@@ -168,7 +167,7 @@ func (t *tally) packageEnd(p *pkg, builds map[string]*strings.Builder, e event) 
 	}
 }
 
-// parents marks the tests that have a subtest, or one that ended so.
+// parents returns the tests that have a subtest with the given result, or any subtest if result is "".
 func parents(results map[string]string, result string) map[string]bool {
 	marked := map[string]bool{}
 	for name, r := range results {
