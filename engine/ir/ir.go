@@ -1,7 +1,3 @@
-// Package ir owns the compiled form of a config: the IR document, its canonical
-// bytes (RFC 8785), its hashes, and the compilation that carries them.
-//
-// It must never know the language that produced it, nor how it is planned or applied.
 package ir
 
 import (

@@ -1,18 +1,3 @@
-// Package lang compiles a config: it checks the tree, runs it under a budget and turns
-// what it declared into IR, a graph and hashes.
-//
-// It owns the surface that configs import (stacks, environments, handles, resources,
-// policies) and the order in which a stack's defaults, validation and lowering happen
-// (lang.md §9–§13). Resource types reach it as data: it must never know a particular
-// one, nor a provider, a store, or how its result is planned.
-//
-// The map: compile.go (the pipeline), run.go and operators.go (the run and what the lowered tree calls),
-// errors.go (Python error names), places.go (positions), hints.go (what was meant),
-// imports.go (the modules), codemodule.go
-// and component.go (modules and classes in the component dialect), sources.go (the files
-// that came with the config), registry.go (what a config declared), stack.go, config.go and environment.go, handles.go and
-// combinators.go, resource.go, coerce.go and numbers.go, canonical.go (values to IR),
-// inline.go (outputs read inside the config) and build.go (the document).
 package lang
 
 import (

@@ -1,11 +1,3 @@
-// Package state owns the contract of a store: rows, pending destroys, outputs and
-// plan records of a partition, and the one way to write them. Stores live below it
-// (postgres, sqlite, memory), and beside them what stores share: group commit, the
-// snapshot file, the form of older releases.
-//
-// It must never know the language, a provider, a lock or Kubernetes. A partition is
-// named by an opaque id; a caller sees one
-// partition at a time (ST-17).
 package state
 
 import (

@@ -1,14 +1,3 @@
-// Command conformance runs conformance vectors through the engine:
-//
-//	go run ./hack/conformance            the repository's own copy
-//	go run ./hack/conformance DIR...     any folder of cases, or one case
-//
-// It prints each failure with its differences and closes with "N passed, N failed",
-// counted in facets: what a case says about one thing (its hashes, its plan, one
-// step). It exits 1 when anything failed.
-//
-// It owns how vectors are read and compared. It must never know how the engine works
-// inside: it uses the façade, the built-in providers and the memory store.
 package main
 
 import (

@@ -1,10 +1,3 @@
-// Package local owns the provider "local": files under a root folder, texts of the
-// config's own source tree, and Null, which makes nothing.
-//
-// Where files may go is a policy given at construction: the project folder of the
-// command line (NewProject) or one confined folder per owner (NewTenants). Every
-// access goes through os.Root, and a path that meets a link, a device or a pipe is
-// refused (providers.md 6.3). The package must never know the engine or Kubernetes.
 package local
 
 import (

@@ -1,8 +1,3 @@
-// Package syntax turns the text of a config into a tree: lexer, parser and the node
-// types. It accepts the grammar of Python 3.12 (lang.md §2, §3), refusals of the
-// language included, so that check can refuse them by name.
-//
-// It must never know a value's behaviour, a name's meaning or a resource.
 package syntax
 
 import "math/big"

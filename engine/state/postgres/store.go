@@ -1,8 +1,3 @@
-// Package postgres owns the shared state store: its tables and their migrations, the
-// fenced write, the epochs that fence it, and the plan records.
-//
-// It must never know what holds the lock (a Lease, a person), the language, a provider
-// or Kubernetes.
 package postgres
 
 import (

@@ -1,8 +1,3 @@
-// Package sqlite owns the local state store: one file, which several processes of one
-// machine may use at the same time. Its tables are those of the shared store, its lock is
-// a row in them.
-//
-// It must never know who uses the lock, the language, a provider or a file but its own.
 package sqlite
 
 import (

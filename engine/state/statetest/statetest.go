@@ -1,5 +1,3 @@
-// Package statetest owns the contract tests of a state store: every store passes the
-// same suite. It must never know a particular store.
 package statetest
 
 import (
