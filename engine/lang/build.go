@@ -19,7 +19,7 @@ func (ev *evaluation) build() (*Result, error) {
 		Document:     doc,
 		Outputs:      ev.registry.outputs,
 		Policies:     ev.registry.policies,
-		Inputs:       ev.consumed,
+		Inputs:       ev.inputsRead,
 		InputTypes:   ev.defaults,
 		EnvsDeclared: ev.declaredEnvs(),
 		EnvsSelected: ev.selected,

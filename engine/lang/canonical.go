@@ -111,7 +111,7 @@ func (c *canonicalizer) value(v starlark.Value) (model.Value, error) {
 		if len(c.path) > 0 {
 			field = c.path[len(c.path)-1].key
 		}
-		if meant := r.outputMeant(field); meant != "" {
+		if meant := r.suggestAttribute(field); meant != "" {
 			err.Hint = "did you mean its '" + meant + "'?"
 		}
 	}

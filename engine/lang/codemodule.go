@@ -186,10 +186,10 @@ func (ev *evaluation) noComponent(alias, name, at string) error {
 	for _, folder := range componentFolders {
 		own := path.Join(folder, alias)
 		switch dashed := path.Join(folder, strings.ReplaceAll(alias, "_", "-")); {
-		case ev.lies(own+".py", sourcetree.KindFile):
+		case ev.treeHas(own+".py", sourcetree.KindFile):
 			err.Hint = "a component is a folder: move " + own + ".py to " + own + "/__init__.py"
 			return err
-		case dashed != own && ev.lies(dashed, sourcetree.KindFolder):
+		case dashed != own && ev.treeHas(dashed, sourcetree.KindFolder):
 			err.Hint = "no import can name " + dashed + "/: rename it to " + own + "/"
 			return err
 		}
@@ -197,8 +197,8 @@ func (ev *evaluation) noComponent(alias, name, at string) error {
 	return err
 }
 
-// lies reports whether the source tree has an entry of the given kind at a path.
-func (ev *evaluation) lies(at string, kind sourcetree.Kind) bool {
+// treeHas reports whether the source tree has an entry of the given kind at a path.
+func (ev *evaluation) treeHas(at string, kind sourcetree.Kind) bool {
 	if ev.code.reader == nil {
 		return false
 	}
@@ -246,7 +246,7 @@ func (ev *evaluation) fromSchema(t *starlark.Thread, module, file, source, name 
 	m := ev.code.byFile[file]
 	if m == nil {
 		m = &codeModule{path: module, tree: module, pkg: module, file: file, ofSchema: true}
-		if err := payModule(ev.meter, source); err != nil {
+		if err := chargeModule(ev.meter, source); err != nil {
 			return nil, err
 		}
 		if err := ev.evaluateCode(t, m, source); err != nil {
@@ -262,12 +262,12 @@ func (ev *evaluation) fromSchema(t *starlark.Thread, module, file, source, name 
 // evaluateCode runs a module on the importer's thread.
 func (ev *evaluation) evaluateCode(t *starlark.Thread, m *codeModule, content string) error {
 	ev.code.byFile[m.file] = m
-	if err := maySource(ev.meter, content); err != nil {
-		return inDialect(m.file, err)
+	if err := checkSourceSize(ev.meter, content); err != nil {
+		return asComponentError(m.file, err)
 	}
 	module, err := parse(Source{Filename: m.file, Text: content}, check.Options{Filename: m.file, Component: true})
 	if err != nil {
-		return inDialect(m.file, err)
+		return asComponentError(m.file, err)
 	}
 	m.lines = module.Lines
 	predeclared := ev.predeclared(m)
@@ -289,8 +289,8 @@ func (ev *evaluation) evaluateCode(t *starlark.Thread, m *codeModule, content st
 	return nil
 }
 
-// inDialect converts a syntax error in a component's file to a ComponentError that names the file.
-func inDialect(file string, err error) error {
+// asComponentError converts a syntax error in a component's file to a ComponentError that names the file.
+func asComponentError(file string, err error) error {
 	typed, ok := errors.AsType[*model.Error](err)
 	if !ok || typed.Kind == model.ComponentError {
 		return err

@@ -70,7 +70,7 @@ func Compile(ctx context.Context, src Source, o Options) (res *Result, err error
 		MaxCallDepth:  o.MaxCallDepth,
 	})
 	defer meter.Close()
-	if err := maySource(meter, src.Text); err != nil {
+	if err := checkSourceSize(meter, src.Text); err != nil {
 		return nil, err
 	}
 	module, err := parse(src, check.Options{Filename: src.Filename})
@@ -82,7 +82,7 @@ func Compile(ctx context.Context, src Source, o Options) (res *Result, err error
 		return nil, err
 	}
 	if err := ev.registry.inlineOutputs(); err != nil {
-		return nil, ev.atOutputs(err)
+		return nil, ev.locateOutputCycle(err)
 	}
 	return ev.build()
 }
@@ -114,8 +114,8 @@ const maxViolations = 20
 // bytes per byte of source.
 const sourceShare = 256
 
-// maySource rejects a source text that is too large to parse within the memory limit.
-func maySource(m *py.Meter, text string) error {
+// checkSourceSize rejects a source text that is too large to parse within the memory limit.
+func checkSourceSize(m *py.Meter, text string) error {
 	if most := m.Limit() / sourceShare; int64(len(text)) > most {
 		err := languageErrorf("the config is larger than %d bytes, what its memory limit allows; split it into several", most)
 		err.Cause = model.ErrEvaluationMemory

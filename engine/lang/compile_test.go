@@ -492,7 +492,7 @@ func TestOutputMeant(t *testing.T) {
 		{"several outputs, none nearer than another", queue, "target", ""},
 		{"nothing to name", typ("path", ""), "content", ""},
 	} {
-		if got := c.of.outputMeant(c.field); got != c.want {
+		if got := c.of.suggestAttribute(c.field); got != c.want {
 			t.Errorf("%s: for %q %q, want %q", c.reason, c.field, got, c.want)
 		}
 	}

@@ -87,7 +87,7 @@ func (c *componentClass) CallInternal(t *starlark.Thread, args starlark.Tuple, k
 	made := &component{class: c, attrs: map[string]starlark.Value{}}
 	result, err := py.Call(t, c.initOf(made), args, kwargs)
 	if err != nil {
-		return nil, c.asCalled(err)
+		return nil, c.withClassName(err)
 	}
 	if result != starlark.None {
 		return nil, py.TypeErrorf("%s() of '%s' must return None, not a %s", initMethod, c.name, py.TypeName(result))
@@ -97,8 +97,8 @@ func (c *componentClass) CallInternal(t *starlark.Thread, args starlark.Tuple, k
 	return made, nil
 }
 
-// asCalled replaces "__init__()" with the class name in an argument error, because that is what the config called.
-func (c *componentClass) asCalled(err error) error {
+// withClassName replaces "__init__()" with the class name in an argument error, because that is what the config called.
+func (c *componentClass) withClassName(err error) error {
 	refused, direct := err.(*model.Error) //nolint:errorlint // an error from inside of the function is wrapped
 	if direct {
 		if rest, ok := strings.CutPrefix(refused.Message, initMethod+"()"); ok {
@@ -279,9 +279,9 @@ type errorClass struct {
 	kind model.Kind
 }
 
-// ofARun lists the error kinds about a run, its lock or its store. Callers act on these, so a config must not be able
+// runErrorKinds lists the error kinds about a run, its lock or its store. Callers act on these, so a config must not be able
 // to forge them.
-var ofARun = []model.Kind{
+var runErrorKinds = []model.Kind{
 	model.FencedWriteError, model.InterruptedRunError, model.LeaseLostError, model.LockError,
 	model.PlanDriftError, model.RollbackError, model.StateError,
 }
@@ -294,7 +294,7 @@ func raised(what, message starlark.Value) error {
 	if !ok {
 		return py.TypeErrorf("raise takes an error class of atlantide.core, not %s", py.TypeName(what))
 	}
-	if slices.Contains(ofARun, c.kind) {
+	if slices.Contains(runErrorKinds, c.kind) {
 		return componentErrorf("a component cannot raise %s, which tells of a run; raise RegistryError or LanguageError", c.kind)
 	}
 	content, ok := message.(starlark.String)

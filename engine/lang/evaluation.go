@@ -28,34 +28,34 @@ type evaluation struct {
 	ambient ambient
 	saved   []ambient // of the stacks and regions that are open
 
-	registry registry
-	consumed map[string]any    // inputs read
-	defaults map[string]string // their defaults' types
-	config   *configValue      // the one Config of the run
-	selected []string
-	warnings []string
-	warned   map[string]bool
-	decided  map[star.Position]bool // positions that already have a HandleDecides warning
-	thread   *starlark.Thread       // that runs now
+	registry   registry
+	inputsRead map[string]any    // inputs read
+	defaults   map[string]string // their defaults' types
+	config     *configValue      // the one Config of the run
+	selected   []string
+	warnings   []string
+	warned     map[string]bool
+	decided    map[star.Position]bool // positions that already have a HandleDecides warning
+	thread     *starlark.Thread       // that runs now
 	// diagnostics are the warnings with their places.
 	diagnostics []model.Diagnostic
 }
 
 func newEvaluation(o Options, meter *py.Meter, file string, lines []string) *evaluation {
 	ev := &evaluation{
-		options:  o,
-		meter:    meter,
-		file:     file,
-		lines:    lines,
-		schema:   &schemaBase{},
-		ambient:  ambient{stack: model.DefaultStack, tags: tagsDict(o.DefaultTags)},
-		registry: newRegistry(o.MaxNodes),
-		consumed: map[string]any{},
-		defaults: map[string]string{},
-		warned:   map[string]bool{},
-		decided:  map[star.Position]bool{},
-		sources:  newSources(o.Source),
-		code:     newCodeModules(o.Source),
+		options:    o,
+		meter:      meter,
+		file:       file,
+		lines:      lines,
+		schema:     &schemaBase{},
+		ambient:    ambient{stack: model.DefaultStack, tags: tagsDict(o.DefaultTags)},
+		registry:   newRegistry(o.MaxNodes),
+		inputsRead: map[string]any{},
+		defaults:   map[string]string{},
+		warned:     map[string]bool{},
+		decided:    map[star.Position]bool{},
+		sources:    newSources(o.Source),
+		code:       newCodeModules(o.Source),
 	}
 	ev.builtins = ev.languageBuiltins()
 	ev.modules = ev.importable()

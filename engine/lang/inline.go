@@ -157,7 +157,7 @@ func (in *inliner) value(v model.Value) (model.Value, error) {
 		}
 		return out, nil
 	case map[string]any:
-		if whole(v) {
+		if isLeafMarker(v) {
 			return v, in.produce(1)
 		}
 		out := make(map[string]any, len(v))
@@ -173,9 +173,9 @@ func (in *inliner) value(v model.Value) (model.Value, error) {
 	return v, nil
 }
 
-// whole reports whether v is a marker without operands. These are immutable and numerous, so they are shared instead of
+// isLeafMarker reports whether v is a marker without operands. These are immutable and numerous, so they are shared instead of
 // copied.
-func whole(v model.Value) bool {
+func isLeafMarker(v model.Value) bool {
 	_, reference := model.AsReference(v)
 	_, secret := model.AsSecretRef(v)
 	_, output := model.AsStackOutput(v)

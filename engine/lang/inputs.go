@@ -44,7 +44,7 @@ func (ev *evaluation) input(t *starlark.Thread, args starlark.Tuple, kwargs []st
 		if err := chargeCopy(t, v); err != nil {
 			return nil, err
 		}
-		ev.consumed[string(name)] = given
+		ev.inputsRead[string(name)] = given
 		return v, nil
 	}
 	if p[1] == nil {
@@ -54,6 +54,6 @@ func (ev *evaluation) input(t *starlark.Thread, args starlark.Tuple, kwargs []st
 	if err != nil {
 		return nil, err
 	}
-	ev.consumed[string(name)] = recorded
+	ev.inputsRead[string(name)] = recorded
 	return p[1], nil
 }

@@ -111,15 +111,15 @@ func countValues(v starlark.Value) int64 {
 
 // copyOf charges for and returns a copy of v that the config may modify.
 func copyOf(m *py.Meter, v starlark.Value) (starlark.Value, error) {
-	if err := payCopy(m, v); err != nil {
+	if err := meterCopy(m, v); err != nil {
 		return nil, err
 	}
 	return copyValue(v), nil
 }
 
-func chargeCopy(t *starlark.Thread, v starlark.Value) error { return payCopy(py.MeterOf(t), v) }
+func chargeCopy(t *starlark.Thread, v starlark.Value) error { return meterCopy(py.MeterOf(t), v) }
 
-func payCopy(m *py.Meter, v starlark.Value) error {
+func meterCopy(m *py.Meter, v starlark.Value) error {
 	switch v.(type) {
 	case *starlark.List, starlark.Tuple, *starlark.Dict, *starlark.Set:
 		n := countValues(v)

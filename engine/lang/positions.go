@@ -22,7 +22,7 @@ func (ev *evaluation) failure(err error) error {
 		ev.locate(&located, eval.CallStack)
 		located.Related = append(ev.argumentPlaces(err, eval.CallStack), located.Related...)
 	}
-	ev.atImported(&located, err)
+	ev.locateImport(&located, err)
 	located.Related = append(ev.firstDeclared(err), located.Related...)
 	located.Related = located.Related[:min(len(located.Related), model.MaxRelated)]
 	if located.Line > 0 && located.File == "" {
@@ -119,8 +119,8 @@ func (ev *evaluation) placeAt(o origin) model.Place {
 	return model.Place{File: file, Line: int(o.line), Col: int(o.col), Source: ev.line(file, int(o.line))}
 }
 
-// atOutputs positions an output cycle error at the declaration of its first output.
-func (ev *evaluation) atOutputs(err error) error {
+// locateOutputCycle positions an output cycle error at the declaration of its first output.
+func (ev *evaluation) locateOutputCycle(err error) error {
 	e, ok := errors.AsType[*model.Error](err)
 	if !ok || len(e.Chain) == 0 {
 		return err
@@ -175,8 +175,8 @@ func (ev *evaluation) argumentPlaces(err error, stack starlark.CallStack) []mode
 	return places
 }
 
-// atImported moves an import error to the offending name, if that is on the same line. It parses the source again.
-func (ev *evaluation) atImported(e *model.Error, err error) {
+// locateImport moves an import error to the offending name, if that is on the same line. It parses the source again.
+func (ev *evaluation) locateImport(e *model.Error, err error) {
 	imported, ok := errors.AsType[*importedError](err)
 	if !ok || e.Line == 0 || len(e.Related) > 0 {
 		return

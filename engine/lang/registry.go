@@ -39,7 +39,7 @@ func newRegistry(limit int) registry {
 
 func (r *registry) addResource(res *resource) error {
 	if r.resources[res.id] != nil {
-		return twice(r.resources[res.id].at, "%s is declared twice; give one of them another name or stack", res.id)
+		return duplicateErrorf(r.resources[res.id].at, "%s is declared twice; give one of them another name or stack", res.id)
 	}
 	if len(res.id) > maxNodeID {
 		return registryErrorf("the id %.60s… is longer than %d bytes; take shorter names", res.id, maxNodeID)
@@ -63,7 +63,7 @@ type duplicateError struct{ first origin }
 
 func (*duplicateError) Error() string { return "it is declared already" }
 
-func twice(first origin, format string, args ...any) error {
+func duplicateErrorf(first origin, format string, args ...any) error {
 	err := registryErrorf(format, args...)
 	err.Cause = &duplicateError{first}
 	return err
@@ -71,7 +71,7 @@ func twice(first origin, format string, args ...any) error {
 
 func (r *registry) addOutput(key string, value model.Value, environment string, at origin) error {
 	if i, taken := r.output[key]; taken {
-		return twice(r.outputAt[i], "output %s is declared twice; give one of them another name", key)
+		return duplicateErrorf(r.outputAt[i], "output %s is declared twice; give one of them another name", key)
 	}
 	if len(key) > maxOutputKey {
 		return registryErrorf("the output key %.60s… is longer than %d bytes; take a shorter name", key, maxOutputKey)

@@ -220,7 +220,7 @@ func (c *resourceClass) stackDefaults(name string, given map[string]starlark.Val
 	case nil, starlark.NoneType:
 		given["tags"] = a.tags
 	case *starlark.Dict:
-		if err := payOverlay(c.ev.meter, a.tags, own); err != nil {
+		if err := chargeOverlay(c.ev.meter, a.tags, own); err != nil {
 			return err
 		}
 		given["tags"] = overlay(a.tags, own)
@@ -240,7 +240,7 @@ func (c *resourceClass) input(name string) *model.Field {
 
 func (c *resourceClass) validated(t *starlark.Thread, name string, given map[string]starlark.Value) (map[string]starlark.Value, error) {
 	v := &validation{ev: c.ev, thread: t}
-	open := c.open(given)
+	open := c.fieldsToFill(given)
 	fields := v.fields(c.typ.Fields, given, "")
 	if len(v.problems) == 0 {
 		v.rules(c.typ.Rules, fields, "")
@@ -252,8 +252,8 @@ func (c *resourceClass) validated(t *starlark.Thread, name string, given map[str
 	return fields, c.fill(t, what, open, fields)
 }
 
-// open returns the fields that have a Fill and were not given.
-func (c *resourceClass) open(given map[string]starlark.Value) []*model.Field {
+// fieldsToFill returns the fields that have a Fill and were not given.
+func (c *resourceClass) fieldsToFill(given map[string]starlark.Value) []*model.Field {
 	var open []*model.Field
 	for i := range c.typ.Fields {
 		if f := &c.typ.Fields[i]; f.Fill != nil && given[f.Name] == nil {

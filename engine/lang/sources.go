@@ -119,10 +119,10 @@ func moduleText(m *py.Meter, r *sourcetree.Reader, path string) (string, error) 
 	if err != nil {
 		return "", unlessInterrupted(m.Context(), err)
 	}
-	return content, payModule(m, content)
+	return content, chargeModule(m, content)
 }
 
-func payModule(m *py.Meter, content string) error {
+func chargeModule(m *py.Meter, content string) error {
 	if err := m.Charge(int64(len(content)) / bytesPerStep); err != nil {
 		return err
 	}

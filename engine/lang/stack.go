@@ -43,7 +43,7 @@ func (ev *evaluation) enter(m manager) (starlark.Value, error) {
 		return nil, model.Errorf(model.FuelExhaustedError, model.ClassUser, "more than %d stacks and regions are open at once", maxOpen)
 	}
 	if s, ok := m.(*stack); ok {
-		if err := payOverlay(ev.meter, ev.ambient.tags, s.tags); err != nil {
+		if err := chargeOverlay(ev.meter, ev.ambient.tags, s.tags); err != nil {
 			return nil, err
 		}
 	}
@@ -99,8 +99,8 @@ func tagsDict(tags map[string]string) *starlark.Dict {
 	return dict
 }
 
-// payOverlay charges for a call of overlay.
-func payOverlay(m *py.Meter, base, top *starlark.Dict) error {
+// chargeOverlay charges for a call of overlay.
+func chargeOverlay(m *py.Meter, base, top *starlark.Dict) error {
 	n := int64(0)
 	for _, d := range []*starlark.Dict{base, top} {
 		if d == nil || d.Len() == 0 {
@@ -198,7 +198,7 @@ func newStack(t *starlark.Thread, args starlark.Tuple, kwargs []starlark.Tuple) 
 		if !ok {
 			return nil, py.TypeErrorf("Stack() tags must be a dict, not %s", py.TypeName(p[2]))
 		}
-		if err := payOverlay(py.MeterOf(t), s.tags, tags); err != nil {
+		if err := chargeOverlay(py.MeterOf(t), s.tags, tags); err != nil {
 			return nil, err
 		}
 		s.tags = overlay(s.tags, copyDict(tags))

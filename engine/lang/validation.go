@@ -64,12 +64,12 @@ func (v *validation) err(what string) error {
 	}
 	err := languageErrorf("invalid resource inputs for %s: %s", what, strings.Join(texts, "; "))
 	err.Cause = refused
-	err.Hint = meantHint(meant)
+	err.Hint = suggestionHint(meant)
 	return err
 }
 
-// meantHint returns a "did you mean" hint. If there are several, it also names what each one replaces.
-func meantHint(problems []problem) string {
+// suggestionHint returns a "did you mean" hint. If there are several, it also names what each one replaces.
+func suggestionHint(problems []problem) string {
 	texts := make([]string, len(problems))
 	for i, p := range problems {
 		texts[i] = "'" + p.near + "'"
@@ -254,7 +254,7 @@ func (v *validation) refuse(t *model.FieldType, value starlark.Value, path strin
 	if r, ok := value.(*resource); ok {
 		v.fail(path, value, "must be %s, not the resource %s", t.Describe(), r.class.typ.Class)
 		last := &v.problems[len(v.problems)-1]
-		last.given, last.near = r.class.typ.Class, r.outputMeant(path)
+		last.given, last.near = r.class.typ.Class, r.suggestAttribute(path)
 		return
 	}
 	v.fail(path, value, "must be %s, not %s (%s)", t.Describe(), py.Show(v.thread, value), py.TypeName(value))

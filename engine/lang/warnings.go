@@ -93,7 +93,7 @@ func warnTruth(h handle) starlark.Bool {
 // compared returns outcome, the result of ==, != or a membership test. It warns if a handle was compared with a known
 // value, because they are unequal whatever the handle resolves to. Comparing with None is fine.
 func compared(t *starlark.Thread, op string, x, y, outcome starlark.Value) starlark.Value {
-	if ev := deciding(op, x, y); ev != nil && len(ev.warnings) < maxWarnings && outcome == starlark.Bool(op == "!=" || op == "not in") {
+	if ev := comparedHandleRun(op, x, y); ev != nil && len(ev.warnings) < maxWarnings && outcome == starlark.Bool(op == "!=" || op == "not in") {
 		ev.warnDecides(t, "a handle compared by '"+op+"' differs from every known value; its own is known at apply only")
 	}
 	return outcome
@@ -102,10 +102,10 @@ func compared(t *starlark.Thread, op string, x, y, outcome starlark.Value) starl
 // maxSearched bounds the elements among which handles are looked for.
 const maxSearched = 16
 
-// deciding returns the handle's evaluation if a handle is compared with a known value, and nil otherwise.
-func deciding(op string, x, y starlark.Value) *evaluation {
+// comparedHandleRun returns the handle's evaluation if a handle is compared with a known value, and nil otherwise.
+func comparedHandleRun(op string, x, y starlark.Value) *evaluation {
 	if op == "in" || op == "not in" {
-		return decidingMember(x, y)
+		return memberHandleRun(x, y)
 	}
 	one, other := anyHandle(x), anyHandle(y)
 	switch {
@@ -118,9 +118,9 @@ func deciding(op string, x, y starlark.Value) *evaluation {
 	}
 }
 
-// decidingMember is deciding for membership tests: a handle among known values, or a known value among handles. Looking
+// memberHandleRun is deciding for membership tests: a handle among known values, or a known value among handles. Looking
 // for a handle among handles is legitimate.
-func decidingMember(x, y starlark.Value) *evaluation {
+func memberHandleRun(x, y starlark.Value) *evaluation {
 	items := listed(y)
 	if items == nil || isKnownAbsent(x) {
 		return nil

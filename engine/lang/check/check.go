@@ -16,7 +16,7 @@ import (
 // none means that m may be run.
 func Check(m *syntax.Module, o Options) []*model.Error {
 	c := &checker{module: m, options: o}
-	c.stmts(m.Body, place{module: true})
+	c.stmts(m.Body, stmtContext{module: true})
 	slices.SortStableFunc(c.found, func(a, b *model.Error) int {
 		if a.Line != b.Line {
 			return a.Line - b.Line
@@ -47,16 +47,16 @@ type checker struct {
 	method  method // that is being checked
 }
 
-// place is the syntactic context of a statement.
-type place struct {
+// stmtContext is the syntactic context of a statement.
+type stmtContext struct {
 	module   bool // directly in the module, not in a block
 	function bool // inside a def
 	loop     bool // inside a loop's body, within the same def
 }
 
-func (p place) block() place { p.module = false; return p }
+func (p stmtContext) block() stmtContext { p.module = false; return p }
 
-func (p place) inLoop() place { return place{function: p.function, loop: true} }
+func (p stmtContext) inLoop() stmtContext { return stmtContext{function: p.function, loop: true} }
 
 func (c *checker) full() bool { return len(c.found) >= maxViolations }
 
@@ -96,7 +96,7 @@ var constructHints = map[string]string{
 	"TypeAlias":        "there are no static types: assign to a name",
 }
 
-func (c *checker) stmts(body []syntax.Stmt, in place) {
+func (c *checker) stmts(body []syntax.Stmt, in stmtContext) {
 	for _, s := range body {
 		if c.full() {
 			return
@@ -105,7 +105,7 @@ func (c *checker) stmts(body []syntax.Stmt, in place) {
 	}
 }
 
-func (c *checker) stmt(s syntax.Stmt, in place) {
+func (c *checker) stmt(s syntax.Stmt, in stmtContext) {
 	switch s := s.(type) {
 	case *syntax.Assign:
 		if c.options.Component && in.module && isAll(s) {
@@ -169,7 +169,7 @@ func (c *checker) stmt(s syntax.Stmt, in place) {
 	case *syntax.Pass:
 	default: // Assert, Global, Nonlocal, Delete, Match, TypeAlias
 		c.construct(s)
-		c.below(s)
+		c.children(s)
 	}
 }
 
@@ -179,7 +179,7 @@ func (c *checker) inside(ok bool, at syntax.Pos, message string) {
 	}
 }
 
-func (c *checker) forStmt(s *syntax.For, in place) {
+func (c *checker) forStmt(s *syntax.For, in stmtContext) {
 	if s.Async {
 		c.construct(s)
 	}
@@ -189,7 +189,7 @@ func (c *checker) forStmt(s *syntax.For, in place) {
 	c.stmts(s.Orelse, in.block()) // a break there belongs to the loop around
 }
 
-func (c *checker) with(s *syntax.With, in place) {
+func (c *checker) with(s *syntax.With, in stmtContext) {
 	if s.Async {
 		c.construct(s)
 	}
@@ -215,14 +215,14 @@ func (c *checker) function(s *syntax.FunctionDef) {
 	for _, d := range s.Decorators {
 		c.expr(d)
 	}
-	defer c.within(c.method.nested())()
+	defer c.enterMethod(c.method.nested())()
 	c.signatureAndBody(s)
 }
 
 func (c *checker) signatureAndBody(s *syntax.FunctionDef) {
 	c.params(s.Pos, "function '"+s.Name+"'", s.Params)
 	c.annotation(s.Returns)
-	c.stmts(s.Body, place{function: true})
+	c.stmts(s.Body, stmtContext{function: true})
 }
 
 // annotation is checked as an expression, except in a component: it is never evaluated.

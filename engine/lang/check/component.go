@@ -18,8 +18,8 @@ type method struct {
 
 func (m method) nested() method { m.closure = true; return m }
 
-// within sets the method context to m until leave is called.
-func (c *checker) within(m method) (leave func()) {
+// enterMethod sets the method context to m until leave is called.
+func (c *checker) enterMethod(m method) (leave func()) {
 	outer := c.method
 	c.method = m
 	return func() { c.method = outer }
@@ -41,7 +41,7 @@ func (c *checker) ownAttribute(e *syntax.Attribute) bool {
 }
 
 // componentClass checks a component class. If the header is invalid, it reports the first problem and skips the body.
-func (c *checker) componentClass(s *syntax.ClassDef, in place) {
+func (c *checker) componentClass(s *syntax.ClassDef, in stmtContext) {
 	before := len(c.found)
 	switch {
 	case !in.module:
@@ -119,7 +119,7 @@ func (c *checker) methodDef(class *syntax.ClassDef, s *syntax.FunctionDef) {
 	if !static && plain {
 		m.self = s.Params[0].Name
 	}
-	defer c.within(m)()
+	defer c.enterMethod(m)()
 	c.signatureAndBody(s)
 }
 
@@ -154,7 +154,7 @@ func (c *checker) arguments(e *syntax.Call) {
 func (c *checker) raise(s *syntax.Raise) {
 	if !c.options.Component {
 		c.construct(s)
-		c.below(s)
+		c.children(s)
 		return
 	}
 	call, ok := s.Exc.(*syntax.Call)
@@ -170,9 +170,9 @@ func isStarred(e syntax.Expr) bool {
 	return ok
 }
 
-// importWithin checks a relative import, which may name private names, or "from __future__ import annotations", which
+// componentImport checks a relative import, which may name private names, or "from __future__ import annotations", which
 // has no effect. The target is resolved at run time.
-func (c *checker) importWithin(s *syntax.ImportFrom, module string) {
+func (c *checker) componentImport(s *syntax.ImportFrom, module string) {
 	for segment := range strings.SplitSeq(s.Module, ".") {
 		if s.Level > 0 && strings.HasPrefix(segment, "__") {
 			c.refuseModule(s.Pos, module)

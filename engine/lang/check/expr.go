@@ -37,7 +37,7 @@ func (c *checker) expr(e syntax.Expr) {
 		c.subscript(e)
 		return
 	case *syntax.Lambda:
-		defer c.within(c.method.nested())()
+		defer c.enterMethod(c.method.nested())()
 		c.params(e.Pos, "a lambda", e.Params)
 		c.expr(e.Body)
 		return
@@ -54,11 +54,11 @@ func (c *checker) expr(e syntax.Expr) {
 		c.comprehension(e.Generators, e.Elt)
 		return
 	}
-	c.below(e)
+	c.children(e)
 }
 
-// below checks the expressions directly under n.
-func (c *checker) below(n syntax.Node) {
+// children checks the expressions directly under n.
+func (c *checker) children(n syntax.Node) {
 	for child := range syntax.Children(n) {
 		if e, ok := child.(syntax.Expr); ok {
 			c.expr(e)
@@ -120,7 +120,7 @@ func (c *checker) subscript(e *syntax.Subscript) {
 }
 
 func (c *checker) comprehension(clauses []syntax.Comprehension, elts ...syntax.Expr) {
-	defer c.within(c.method.nested())()
+	defer c.enterMethod(c.method.nested())()
 	for _, e := range elts {
 		c.expr(e)
 	}

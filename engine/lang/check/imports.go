@@ -27,7 +27,7 @@ func (c *checker) importModules(s *syntax.Import) {
 func (c *checker) importFrom(s *syntax.ImportFrom) {
 	module := strings.Repeat(".", s.Level) + s.Module
 	if c.options.Component && (s.Level > 0 || module == "__future__") {
-		c.importWithin(s, module)
+		c.componentImport(s, module)
 		return
 	}
 	if s.Level > 0 || !c.importable(module) {
@@ -59,7 +59,7 @@ func (c *checker) refuseModule(at syntax.Pos, module string) {
 
 // ownComponent reports whether module looks like a Python import of a project file: relative, or below components.
 func ownComponent(module string) bool {
-	return strings.HasPrefix(module, ".") || within(module, "components")
+	return strings.HasPrefix(module, ".") || inPackage(module, "components")
 }
 
 // misspelt returns module with its package corrected to a similar importable one, or "" if there is none.
@@ -90,7 +90,7 @@ func (c *checker) importedName(at syntax.Pos, module, name string) {
 		c.refuse(at, "name what is imported", "cannot import '*' from '%s'", module)
 	case strings.HasPrefix(name, "_"):
 		c.refuse(at, "a config imports public names only", "cannot import the private name '%s' from '%s'", name, module)
-	case engineNames[name] && within(module, "atlantide"):
+	case engineNames[name] && inPackage(module, "atlantide"):
 		c.refuse(at, "a config declares resources, the engine collects them",
 			"cannot import '%s' from '%s': it is part of the engine", name, module)
 	}
@@ -99,7 +99,7 @@ func (c *checker) importedName(at syntax.Pos, module, name string) {
 // importable applies the import rule to a module's dotted name (lang.md 3.4).
 func (c *checker) importable(module string) bool {
 	for _, refused := range refusedModules {
-		if within(module, refused) {
+		if inPackage(module, refused) {
 			return false
 		}
 	}
@@ -108,14 +108,14 @@ func (c *checker) importable(module string) bool {
 			return false
 		}
 	}
-	if module == "atlantide" || slices.ContainsFunc(importablePackages, func(p string) bool { return within(module, p) }) {
+	if module == "atlantide" || slices.ContainsFunc(importablePackages, func(p string) bool { return inPackage(module, p) }) {
 		return true
 	}
 	return c.options.Modules != nil && c.options.Modules(module)
 }
 
-// within reports whether module is pkg or below it, by whole segments.
-func within(module, pkg string) bool {
+// inPackage reports whether module is pkg or below it, by whole segments.
+func inPackage(module, pkg string) bool {
 	return module == pkg || strings.HasPrefix(module, pkg+".")
 }
 

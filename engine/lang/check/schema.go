@@ -9,7 +9,7 @@ import (
 
 // class checks a class. In a config it must be an EnvSchema at module level with only annotated fields (lang.md 3.5).
 // If the header is invalid, it reports the first problem and skips the body.
-func (c *checker) class(s *syntax.ClassDef, in place) {
+func (c *checker) class(s *syntax.ClassDef, in stmtContext) {
 	if c.options.Component && (len(s.Bases) != 1 || !isName(s.Bases[0], "EnvSchema")) {
 		c.componentClass(s, in)
 		return
@@ -31,7 +31,7 @@ func (c *checker) class(s *syntax.ClassDef, in place) {
 	}
 }
 
-func (c *checker) classHeader(s *syntax.ClassDef, in place) {
+func (c *checker) classHeader(s *syntax.ClassDef, in stmtContext) {
 	switch {
 	case !in.module:
 		c.refuse(s.Pos, "move it out of the block", "class '%s' must be declared at module level", s.Name)

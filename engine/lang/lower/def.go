@@ -24,7 +24,7 @@ func (l *lowerer) function(s *syntax.FunctionDef, params []star.Expr, name *star
 	l.params(s.Params)
 	l.collect(s.Body)
 	body, _ := l.suite(s.Pos, s.Body)
-	out.Body = append(l.settle(), body...)
+	out.Body = append(l.initLocals(), body...)
 	if slots := l.nodes - before + len(params); slots > smallFrame {
 		out.Body = append([]star.Stmt{l.do(l.frameOf(s.Pos, slots, true))}, out.Body...)
 	}

@@ -65,8 +65,8 @@ func (s *scope) markAssigned(v *variable) {
 	}
 }
 
-// takeBack forgets the assignments after a mark of the trail and returns them.
-func (s *scope) takeBack(mark int) []*variable {
+// undoAssignments forgets the assignments after a mark of the trail and returns them.
+func (s *scope) undoAssignments(mark int) []*variable {
 	gone := append([]*variable(nil), s.trail[mark:]...)
 	for _, v := range gone {
 		delete(s.assigned, v)
@@ -137,8 +137,8 @@ func (l *lowerer) readFrom(s *scope, p syntax.Pos, name string) star.Expr {
 	return l.call(p, Undefined, l.text(p, name))
 }
 
-// settle renames the possibly unassigned locals of a finished function and returns the statements that initialize them.
-func (l *lowerer) settle() []star.Stmt {
+// initLocals renames the possibly unassigned locals of a finished function and returns the statements that initialize them.
+func (l *lowerer) initLocals() []star.Stmt {
 	var stmts []star.Stmt
 	for _, v := range l.scope.order {
 		if !v.maybeUnset {

@@ -206,18 +206,18 @@ func (l *lowerer) ifStmt(s *syntax.If) ([]star.Stmt, bool) {
 	mark := len(l.scope.trail)
 	var bodyEnds, elseEnds bool
 	out.True, bodyEnds = l.suite(s.Pos, s.Body)
-	inBody := l.scope.takeBack(mark)
+	inBody := l.scope.undoAssignments(mark)
 	out.False, elseEnds = l.block(s.Orelse)
-	inElse := l.scope.takeBack(mark)
-	for _, v := range certain(inBody, bodyEnds, inElse, elseEnds) {
+	inElse := l.scope.undoAssignments(mark)
+	for _, v := range definitelyAssigned(inBody, bodyEnds, inElse, elseEnds) {
 		l.scope.markAssigned(v)
 	}
 	return []star.Stmt{out}, bodyEnds && elseEnds
 }
 
-// certain returns the variables that are definitely assigned after an if: by both branches, or by the only one that
+// definitelyAssigned returns the variables that are definitely assigned after an if: by both branches, or by the only one that
 // falls through.
-func certain(body []*variable, bodyEnds bool, orelse []*variable, elseEnds bool) []*variable {
+func definitelyAssigned(body []*variable, bodyEnds bool, orelse []*variable, elseEnds bool) []*variable {
 	switch {
 	case bodyEnds:
 		return orelse
@@ -256,12 +256,12 @@ func (l *lowerer) forStmt(s *syntax.For) []star.Stmt {
 	body, _ := l.suite(s.Pos, s.Body)
 	out.Body = slices.Concat(bound, body)
 	l.frame.loops = l.frame.loops[:len(l.frame.loops)-1]
-	l.scope.takeBack(mark)
+	l.scope.undoAssignments(mark)
 	if in.broken == "" {
 		return []star.Stmt{out}
 	}
 	orelse, _ := l.suite(s.Pos, s.Orelse)
-	l.scope.takeBack(mark)
+	l.scope.undoAssignments(mark)
 	return []star.Stmt{
 		l.assign(s.Pos, l.ident(s.Pos, in.broken), l.truth(s.Pos, false)),
 		out,

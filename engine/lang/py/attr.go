@@ -74,7 +74,7 @@ func errNoAttr(x value, name string) error {
 	if class, ok := x.(interface{ Name() string }); ok && TypeName(x) == "type" {
 		err = AttributeErrorf("type object '%s' has no attribute '%s'", class.Name(), name)
 	}
-	return suggesting(err, name, publicNames(x))
+	return withSuggestion(err, name, publicNames(x))
 }
 
 func methodsOf(x value) map[string]*method {

@@ -21,7 +21,7 @@ func BindArgs(name string, params []string, args starlark.Tuple, kwargs []starla
 		key := string(kv[0].(starlark.String))
 		i := s.find(key)
 		if i < 0 {
-			return nil, suggesting(TypeErrorf("%s() got an unexpected keyword argument '%s'", name, key), key, s.names[s.positionalOnly:])
+			return nil, withSuggestion(TypeErrorf("%s() got an unexpected keyword argument '%s'", name, key), key, s.names[s.positionalOnly:])
 		}
 		if bound[i] != nil {
 			return nil, TypeErrorf("%s() got multiple values for argument '%s'", name, key)

@@ -189,7 +189,7 @@ func checkArity(fn *starlark.Function, args tuple, kwargs kwargsT) error {
 		sort.Strings(refused)
 		err := LanguageErrorf("%s() got unexpected or repeated keyword argument%s %s",
 			name, plural(len(refused)), strings.Join(refused, ", "))
-		return suggesting(err, strings.Trim(refused[0], "'"), paramNames(fn))
+		return withSuggestion(err, strings.Trim(refused[0], "'"), paramNames(fn))
 	}
 	for i, ok := range bound {
 		if !ok && fn.ParamDefault(i) == nil {

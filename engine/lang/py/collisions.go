@@ -19,7 +19,7 @@ const (
 
 // chargeChain charges for the collision chain that k may hit in a table of n entries. A nil meter charges nothing.
 func (m *Meter) chargeChain(n int, k value) error {
-	if m == nil || n <= chainFree || !foreseeable(k) {
+	if m == nil || n <= chainFree || !canCollide(k) {
 		return nil
 	}
 	h, err := k.Hash()
@@ -36,7 +36,7 @@ func (m *Meter) chargeChain(n int, k value) error {
 
 // addEntry accounts for a new entry k of a table that has n.
 func (m *Meter) addEntry(n int, k value) error {
-	if n > chainFree && foreseeable(k) {
+	if n > chainFree && canCollide(k) {
 		if h, err := k.Hash(); err == nil {
 			if m.hashes == nil {
 				m.hashes = map[uint32]int{}
@@ -50,9 +50,9 @@ func (m *Meter) addEntry(n int, k value) error {
 	return m.Reserve(entryBytes)
 }
 
-// foreseeable reports whether a config can choose keys like k so that they collide, as with functions of the same name.
+// canCollide reports whether a config can choose keys like k so that they collide, as with functions of the same name.
 // There are too few small ints for that.
-func foreseeable(k value) bool {
+func canCollide(k value) bool {
 	switch k := k.(type) {
 	case starlark.String:
 		return len(k) < shortText
@@ -68,8 +68,8 @@ func foreseeable(k value) bool {
 	}
 }
 
-// chains returns the extra cost that hash collisions add to comparing s with an equal set.
-func chains(s *starlark.Set) int64 {
+// collisionCost returns the extra cost that hash collisions add to comparing s with an equal set.
+func collisionCost(s *starlark.Set) int64 {
 	if s.Len() <= chainFree {
 		return 0
 	}

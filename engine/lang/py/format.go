@@ -22,7 +22,7 @@ func Format(t *starlark.Thread, x starlark.Value, conv byte, spec string) (strin
 		}
 	}
 	m := MeterOf(t)
-	if err := m.Charge(satAdd(out(digitRuns(spec)), int64(len(spec))/64)); err != nil {
+	if err := m.Charge(satAdd(resultCost(digitRuns(spec)), int64(len(spec))/64)); err != nil {
 		return "", err
 	}
 	switch x := x.(type) {

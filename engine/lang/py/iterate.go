@@ -144,7 +144,7 @@ func textSteps(s string) stepFunc {
 func (v *View) steps(t *thread) (stepFunc, error) {
 	n := v.d.Len()
 	m := MeterOf(t)
-	if err := m.Charge(out(int64(n)) / 4); err != nil {
+	if err := m.Charge(resultCost(int64(n)) / 4); err != nil {
 		return nil, err
 	}
 	if err := m.Reserve(int64(n) * slotBytes); err != nil {

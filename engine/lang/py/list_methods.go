@@ -163,11 +163,11 @@ func listInsert(t *thread, recv value, args tuple, kwargs kwargsT) (value, error
 	if at < 0 {
 		at = max(satAdd(at, n), 0)
 	}
-	return callOwn(t, list, "insert", tuple{starlark.MakeInt64(min(at, n)), bound[1]})
+	return callStarlark(t, list, "insert", tuple{starlark.MakeInt64(min(at, n)), bound[1]})
 }
 
-// callOwn calls Starlark's own list method, which has direct access to the elements.
-func callOwn(t *thread, list *starlark.List, name string, args tuple) (value, error) {
+// callStarlark calls Starlark's own list method, which has direct access to the elements.
+func callStarlark(t *thread, list *starlark.List, name string, args tuple) (value, error) {
 	own, err := list.Attr(name)
 	if err != nil {
 		return nil, err
@@ -179,7 +179,7 @@ func callOwn(t *thread, list *starlark.List, name string, args tuple) (value, er
 	return v, nil
 }
 
-// moveShift scales the fuel cost of moving elements in a pop from the front.
+// moveShift sets the cost of a pop: one unit of fuel per 1<<moveShift elements moved.
 const moveShift = 8
 
 func listPop(t *thread, recv value, args tuple, kwargs kwargsT) (value, error) {
@@ -205,7 +205,7 @@ func listPop(t *thread, recv value, args tuple, kwargs kwargsT) (value, error) {
 	if err := MeterOf(t).Charge((n - at) >> moveShift); err != nil {
 		return nil, err
 	}
-	return callOwn(t, list, "pop", tuple{starlark.MakeInt64(at)})
+	return callStarlark(t, list, "pop", tuple{starlark.MakeInt64(at)})
 }
 
 func listRemove(t *thread, recv value, args tuple, kwargs kwargsT) (value, error) {
@@ -221,7 +221,7 @@ func listRemove(t *thread, recv value, args tuple, kwargs kwargsT) (value, error
 	if !found {
 		return nil, ValueErrorf("list.remove(x): x not in list")
 	}
-	if _, err := callOwn(t, list, "pop", tuple{starlark.MakeInt(i)}); err != nil {
+	if _, err := callStarlark(t, list, "pop", tuple{starlark.MakeInt(i)}); err != nil {
 		return nil, err
 	}
 	return starlark.None, nil

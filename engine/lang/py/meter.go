@@ -230,8 +230,8 @@ func errTooDeep() error {
 	return fuelErrorf("a value is nested deeper than %d levels; flatten it", maxDepth)
 }
 
-// out returns the charge for a large result of length n (lang.md §7.1).
-func out(n int64) int64 {
+// resultCost returns the charge for a large result of length n (lang.md §7.1).
+func resultCost(n int64) int64 {
 	if n > 1024 {
 		return n / 16
 	}

@@ -17,13 +17,13 @@ func Binary(t *starlark.Thread, op string, x, y starlark.Value) (starlark.Value,
 				return v, MeterOf(t).number(v)
 			}
 			if v, ok, err := intBinary(MeterOf(t), op, xi, yi); ok {
-				return counted(MeterOf(t), v, err)
+				return chargedResult(MeterOf(t), v, err)
 			}
 			return nil, errOperands(op, x, y)
 		}
 	}
 	if v, ok, err := numberBinary(MeterOf(t), op, x, y); ok {
-		return counted(MeterOf(t), v, err)
+		return chargedResult(MeterOf(t), v, err)
 	}
 	switch op {
 	case "+":
@@ -49,11 +49,11 @@ func Unary(t *starlark.Thread, op string, x starlark.Value) (starlark.Value, err
 	if !ok {
 		return nil, TypeErrorf("bad operand type for unary %s: '%s'", op, TypeName(x))
 	}
-	return counted(MeterOf(t), v, nil)
+	return chargedResult(MeterOf(t), v, nil)
 }
 
-// counted charges for the result of a numeric operator and returns it.
-func counted(m *Meter, v value, err error) (value, error) {
+// chargedResult charges for the result of a numeric operator and returns it.
+func chargedResult(m *Meter, v value, err error) (value, error) {
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +123,7 @@ func add(t *thread, x, y value) (value, error) {
 			break
 		}
 		n := int64(len(x)) + int64(len(y))
-		if err := m.grow(out(n), n); err != nil {
+		if err := m.grow(resultCost(n), n); err != nil {
 			return nil, err
 		}
 		return x + y, nil
@@ -133,7 +133,7 @@ func add(t *thread, x, y value) (value, error) {
 			break
 		}
 		n := int64(x.Len()) + int64(y.Len())
-		if err := m.grow(out(n), n*16); err != nil {
+		if err := m.grow(resultCost(n), n*16); err != nil {
 			return nil, err
 		}
 		elems := make([]value, 0, n)
@@ -144,7 +144,7 @@ func add(t *thread, x, y value) (value, error) {
 			break
 		}
 		n := int64(len(x)) + int64(len(y))
-		if err := m.grow(out(n), n*16); err != nil {
+		if err := m.grow(resultCost(n), n*16); err != nil {
 			return nil, err
 		}
 		return append(append(make(tuple, 0, n), x...), y...), nil
@@ -272,7 +272,7 @@ func combineSets(t *thread, op string, x, y value) (*starlark.Set, error) {
 		}
 		total = satAdd(total, n)
 	}
-	if err := m.Charge(out(total)); err != nil {
+	if err := m.Charge(resultCost(total)); err != nil {
 		return nil, err
 	}
 	xs, err := collectSet(t, x)
@@ -304,7 +304,7 @@ func typeText(x value) string {
 
 func uniteDicts(t *thread, x, y *starlark.Dict) (value, error) {
 	m := MeterOf(t)
-	if err := m.Charge(out(int64(x.Len() + y.Len()))); err != nil {
+	if err := m.Charge(resultCost(int64(x.Len() + y.Len()))); err != nil {
 		return nil, err
 	}
 	union, err := copyDict(m, x)

@@ -128,7 +128,7 @@ func (w *textWriter) other(x value) error {
 	if err != nil {
 		return err
 	}
-	if err := w.m.Charge(out(int64(len(text)))); err != nil {
+	if err := w.m.Charge(resultCost(int64(len(text)))); err != nil {
 		return err
 	}
 	w.b.WriteString(text)

@@ -58,7 +58,7 @@ func (m *Meter) index(s string) (textIndex, error) {
 	if len(m.text.s) == len(s) && unsafe.StringData(m.text.s) == unsafe.StringData(s) { //nolint:gosec // addresses are compared, nothing is read through them
 		return m.text, nil
 	}
-	if err := m.Charge(out(int64(len(s))) / 4); err != nil {
+	if err := m.Charge(resultCost(int64(len(s))) / 4); err != nil {
 		return textIndex{}, err
 	}
 	m.text = indexText(s)

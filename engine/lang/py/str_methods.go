@@ -103,7 +103,7 @@ func strPad(name string) methodFunc {
 			return recv, nil
 		}
 		m := MeterOf(t)
-		if err := m.grow(out(width), satAdd(satMul(width-n, int64(len(fill))), int64(len(s)))); err != nil {
+		if err := m.grow(resultCost(width), satAdd(satMul(width-n, int64(len(fill))), int64(len(s)))); err != nil {
 			return nil, err
 		}
 		pad := width - n
@@ -132,7 +132,7 @@ func strZfill(t *thread, recv value, args tuple, kwargs kwargsT) (value, error) 
 	if width <= n {
 		return recv, nil
 	}
-	if err := MeterOf(t).grow(out(width), satAdd(width-n, int64(len(s)))); err != nil {
+	if err := MeterOf(t).grow(resultCost(width), satAdd(width-n, int64(len(s)))); err != nil {
 		return nil, err
 	}
 	sign := ""
@@ -207,7 +207,7 @@ func strJoin(t *thread, recv value, args tuple, kwargs kwargsT) (value, error) {
 		parts[i] = string(s)
 		total = satAdd(total, int64(len(s)))
 	}
-	if err := MeterOf(t).grow(out(total), total); err != nil {
+	if err := MeterOf(t).grow(resultCost(total), total); err != nil {
 		return nil, err
 	}
 	return starlark.String(strings.Join(parts, sep)), nil
@@ -232,7 +232,7 @@ func strReplace(t *thread, recv value, args tuple, kwargs kwargsT) (value, error
 		hits = min(hits, times)
 	}
 	total := satAdd(int64(len(s)), satMul(hits, max(int64(len(after))-int64(len(before)), 0)))
-	if err := MeterOf(t).grow(out(total), total); err != nil {
+	if err := MeterOf(t).grow(resultCost(total), total); err != nil {
 		return nil, err
 	}
 	if before == "" {

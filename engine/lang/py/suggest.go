@@ -11,8 +11,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// suggesting adds a "did you mean" hint to err, unless it has a hint.
-func suggesting(err error, given string, names []string) error {
+// withSuggestion adds a "did you mean" hint to err, unless it has a hint.
+func withSuggestion(err error, given string, names []string) error {
 	if python, ok := errors.AsType[*Error](err); ok && python.Hint == "" {
 		python.Hint = model.DidYouMean(given, names)
 	}
@@ -25,7 +25,7 @@ func suggesting(err error, given string, names []string) error {
 func errNoKey(t *thread, d *starlark.Dict, key value) error {
 	err := KeyErrorf("%s", Show(t, key))
 	if s, ok := key.(starlark.String); ok {
-		return suggesting(err, string(s), textKeys(d))
+		return withSuggestion(err, string(s), textKeys(d))
 	}
 	return err
 }

@@ -186,7 +186,7 @@ func Join(t *starlark.Thread, parts starlark.Indexable) (string, error) {
 		}
 		total += int64(len(s))
 	}
-	if err := MeterOf(t).grow(out(total), total); err != nil {
+	if err := MeterOf(t).grow(resultCost(total), total); err != nil {
 		return "", err
 	}
 	var b strings.Builder

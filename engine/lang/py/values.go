@@ -169,10 +169,10 @@ func (ellipsis) PyRepr(*starlark.Thread) (string, error) { return "Ellipsis", ni
 // FrozenSet is an immutable set.
 type FrozenSet struct {
 	set    *starlark.Set
-	chains int64 // see chains
+	chains int64 // see collisionCost
 }
 
-func newFrozenSet(s *starlark.Set) *FrozenSet { return &FrozenSet{s, chains(s)} }
+func newFrozenSet(s *starlark.Set) *FrozenSet { return &FrozenSet{s, collisionCost(s)} }
 
 func (f *FrozenSet) String() string       { return "<frozenset object>" }
 func (f *FrozenSet) Type() string         { return "frozenset" }

@@ -62,11 +62,11 @@ func (e equality) setLikes(x, y value, depth int) (bool, error) {
 	case sizeOf(x) != sizeOf(y):
 		return false, nil
 	}
-	return e.within(x, y, depth)
+	return e.subset(x, y, depth)
 }
 
-// within reports whether the set-like y holds every element of x.
-func (e equality) within(x, y value, depth int) (bool, error) {
+// subset reports whether the set-like y holds every element of x.
+func (e equality) subset(x, y value, depth int) (bool, error) {
 	if sizeOf(x) > sizeOf(y) {
 		return false, nil
 	}
@@ -118,13 +118,13 @@ func (e equality) orderSetLikes(op string, x, y value, depth int) (bool, error) 
 		if sizeOf(x) == sizeOf(y) {
 			return false, nil
 		}
-		return e.within(x, y, depth)
+		return e.subset(x, y, depth)
 	case "<=":
-		return e.within(x, y, depth)
+		return e.subset(x, y, depth)
 	case ">":
 		return e.orderSetLikes("<", y, x, depth)
 	default:
-		return e.within(y, x, depth)
+		return e.subset(y, x, depth)
 	}
 }
 

@@ -42,36 +42,36 @@ func (p *parser) atom() Expr {
 // parenthesised parses a tuple, a generator expression, or an expression in
 // parentheses, which leaves no trace in the tree.
 func (p *parser) parenthesised() Expr {
-	open := p.open1().pos()
+	open := p.openBracket().pos()
 	if p.at(")") {
-		p.close1(")")
+		p.closeBracket(")")
 		p.height = 1
 		return &Tuple{Pos: open, Paren: true}
 	}
 	if p.at("yield") {
 		e := p.yield()
-		p.close1(")")
+		p.closeBracket(")")
 		return e
 	}
 	first := p.starNamed()
 	switch {
 	case p.at(","):
 		elts, h := p.rest(first, ")", p.starNamed)
-		p.close1(")")
-		p.grown(open, h)
+		p.closeBracket(")")
+		p.setHeight(open, h)
 		return &Tuple{Pos: open, Elts: elts, Paren: true}
 	case p.startsComprehension():
 		p.noUnpacking(first)
 		h := p.height
 		clauses := p.comprehension()
-		p.close1(")")
-		p.grown(open, max(h, p.height))
+		p.closeBracket(")")
+		p.setHeight(open, max(h, p.height))
 		return &GeneratorExp{Pos: open, Elt: first, Generators: clauses}
 	}
 	if _, star := first.(*Starred); star && p.at(")") {
 		p.fail(first.Start(), "cannot use a starred expression here")
 	}
-	p.close1(")")
+	p.closeBracket(")")
 	return first
 }
 
@@ -87,9 +87,9 @@ func (p *parser) rest(first Expr, closing string, item func() Expr) ([]Expr, int
 }
 
 func (p *parser) list() Expr {
-	open := p.open1().pos()
+	open := p.openBracket().pos()
 	if p.at("]") {
-		p.close1("]")
+		p.closeBracket("]")
 		p.height = 1
 		return &List{Pos: open}
 	}
@@ -98,20 +98,20 @@ func (p *parser) list() Expr {
 		p.noUnpacking(first)
 		h := p.height
 		clauses := p.comprehension()
-		p.close1("]")
-		p.grown(open, max(h, p.height))
+		p.closeBracket("]")
+		p.setHeight(open, max(h, p.height))
 		return &ListComp{Pos: open, Elt: first, Generators: clauses}
 	}
 	elts, h := p.rest(first, "]", p.starNamed)
-	p.close1("]")
-	p.grown(open, h)
+	p.closeBracket("]")
+	p.setHeight(open, h)
 	return &List{Pos: open, Elts: elts}
 }
 
 func (p *parser) dictOrSet() Expr {
-	open := p.open1().pos()
+	open := p.openBracket().pos()
 	if p.at("}") {
-		p.close1("}")
+		p.closeBracket("}")
 		p.height = 1
 		return &Dict{Pos: open}
 	}
@@ -135,13 +135,13 @@ func (p *parser) dictOrSet() Expr {
 		p.noUnpacking(first)
 		h := p.height
 		clauses := p.comprehension()
-		p.close1("}")
-		p.grown(open, max(h, p.height))
+		p.closeBracket("}")
+		p.setHeight(open, max(h, p.height))
 		return &SetComp{Pos: open, Elt: first, Generators: clauses}
 	}
 	elts, h := p.rest(first, "}", p.starNamed)
-	p.close1("}")
-	p.grown(open, h)
+	p.closeBracket("}")
+	p.setHeight(open, h)
 	return &Set{Pos: open, Elts: elts}
 }
 
@@ -167,15 +167,15 @@ func (p *parser) dict(open Pos, key Expr) Expr {
 			h = max(h, p.height)
 			if len(d.Keys) == 0 && p.startsComprehension() {
 				clauses := p.comprehension()
-				p.close1("}")
-				p.grown(open, max(h, p.height))
+				p.closeBracket("}")
+				p.setHeight(open, max(h, p.height))
 				return &DictComp{Pos: open, Key: key, Value: d.Values[0], Generators: clauses}
 			}
 		}
 		d.Keys = append(d.Keys, key)
 		if !p.accept(",") || p.at("}") {
-			p.close1("}")
-			p.grown(open, h)
+			p.closeBracket("}")
+			p.setHeight(open, h)
 			return d
 		}
 		p.height = 0
@@ -204,7 +204,7 @@ func (p *parser) comprehension() []Comprehension {
 	h, parts := 0, 0
 	for p.startsComprehension() {
 		parts++
-		p.bounded(parts, "comprehension")
+		p.checkParts(parts, "comprehension")
 		c := Comprehension{Pos: p.here(), Async: p.accept("async")}
 		p.expect("for")
 		c.Target = p.loopTarget()
@@ -214,7 +214,7 @@ func (p *parser) comprehension() []Comprehension {
 		h = max(h, p.height)
 		for p.accept("if") {
 			parts++
-			p.bounded(parts, "comprehension")
+			p.checkParts(parts, "comprehension")
 			c.Ifs = append(c.Ifs, p.disjunction())
 			h = max(h, p.height)
 		}
@@ -226,7 +226,7 @@ func (p *parser) comprehension() []Comprehension {
 
 // arguments parses a call's arguments, parentheses included.
 func (p *parser) arguments() ([]Expr, []Keyword) {
-	open := p.open1().pos()
+	open := p.openBracket().pos()
 	var args []Expr
 	var keywords []Keyword
 	h, mapping := 0, false
@@ -242,7 +242,7 @@ func (p *parser) arguments() ([]Expr, []Keyword) {
 				p.fail(comma, "iterable unpacking follows keyword argument unpacking")
 			}
 			value := p.expression()
-			p.grown(start, p.height)
+			p.setHeight(start, p.height)
 			args = append(args, &Starred{Pos: start, Value: value})
 		case p.is(tName) && p.ahead().is("="):
 			name := p.next()
@@ -269,7 +269,7 @@ func (p *parser) arguments() ([]Expr, []Keyword) {
 			break
 		}
 	}
-	p.close1(")")
+	p.closeBracket(")")
 	p.height = h
 	return args, keywords
 }
@@ -282,7 +282,7 @@ func (p *parser) soleGenerator(open, start Pos, elt Expr, beside bool) Expr {
 	if beside || !p.at(")") && p.at(",") {
 		p.fail(start, "a generator expression needs parentheses here")
 	}
-	p.grown(open, max(h, p.height))
+	p.setHeight(open, max(h, p.height))
 	return &GeneratorExp{Pos: open, Elt: elt, Generators: clauses}
 }
 

@@ -125,13 +125,13 @@ func (p *parser) with(at Pos, async bool) Stmt {
 	if s.Items = p.parenthesisedItems(); s.Items == nil {
 		for {
 			s.Items = append(s.Items, p.withItem())
-			p.bounded(len(s.Items), "with")
+			p.checkParts(len(s.Items), "with")
 			if !p.accept(",") {
 				break
 			}
 		}
 	}
-	p.bounded(len(s.Items), "with")
+	p.checkParts(len(s.Items), "with")
 	s.Body = p.block("'with' statement", at)
 	return s
 }
@@ -146,14 +146,14 @@ func (p *parser) parenthesisedItems() []WithItem {
 	saved := *p
 	var items []WithItem
 	if first := p.attempt(func() {
-		p.open1()
+		p.openBracket()
 		for {
 			items = append(items, p.withItem())
 			if !p.accept(",") || p.at(")") {
 				break
 			}
 		}
-		p.close1(")")
+		p.closeBracket(")")
 	}); first != nil {
 		reached := p.i
 		*p = saved
@@ -242,9 +242,9 @@ func (p *parser) def(at Pos, async bool, decorators []Expr) Stmt {
 	if !p.at("(") {
 		p.unexpected("expected '('")
 	}
-	p.open1()
+	p.openBracket()
 	s.Params = p.params(")", true)
-	p.close1(")")
+	p.closeBracket(")")
 	if p.accept("->") {
 		s.Returns = p.expression()
 	}

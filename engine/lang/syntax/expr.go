@@ -22,7 +22,7 @@ func (p *parser) expression() Expr {
 	}
 	p.next()
 	orelse := p.expression()
-	p.grown(start, max(h, p.height))
+	p.setHeight(start, max(h, p.height))
 	return &IfExp{Pos: start, Test: test, Body: body, Orelse: orelse}
 }
 
@@ -39,7 +39,7 @@ func (p *parser) named() Expr {
 	}
 	p.next()
 	value := p.expression()
-	p.grown(start, p.height)
+	p.setHeight(start, p.height)
 	return &NamedExpr{Pos: start, Target: target, Value: value}
 }
 
@@ -64,7 +64,7 @@ func (p *parser) starred() Expr {
 	from := p.i
 	value := p.binary(lowestBinary)
 	p.operand.start, p.operand.end = from, p.i
-	p.grown(at, p.height)
+	p.setHeight(at, p.height)
 	return &Starred{Pos: at, Value: value}
 }
 
@@ -80,7 +80,7 @@ func (p *parser) tupleOf(item func() Expr) Expr {
 		elts = append(elts, item())
 		h = max(h, p.height)
 	}
-	p.grown(start, h)
+	p.setHeight(start, h)
 	return &Tuple{Pos: start, Elts: elts}
 }
 
@@ -99,7 +99,7 @@ func (p *parser) yield() Expr {
 	at := p.next().pos()
 	if p.accept("from") {
 		value := p.expression()
-		p.grown(at, p.height)
+		p.setHeight(at, p.height)
 		return &YieldFrom{Pos: at, Value: value}
 	}
 	if !p.startsExpression() && !p.at("*") {
@@ -107,7 +107,7 @@ func (p *parser) yield() Expr {
 		return &Yield{Pos: at}
 	}
 	value := p.starExpressions()
-	p.grown(at, p.height)
+	p.setHeight(at, p.height)
 	return &Yield{Pos: at, Value: value}
 }
 
@@ -126,7 +126,7 @@ func (p *parser) boolean(op string, operand func() Expr) Expr {
 		values = append(values, operand())
 		h = max(h, p.height)
 	}
-	p.grown(start, h)
+	p.setHeight(start, h)
 	return &BoolOp{Pos: start, Op: op, Values: values}
 }
 
@@ -138,7 +138,7 @@ func (p *parser) inversion() Expr {
 	defer p.leave()
 	at := p.next().pos()
 	operand := p.inversion()
-	p.grown(at, p.height)
+	p.setHeight(at, p.height)
 	return &UnaryOp{Pos: at, Op: "not", Operand: operand}
 }
 
@@ -152,12 +152,12 @@ func (p *parser) comparison() Expr {
 	h := p.height
 	cmp := &Compare{Pos: start, Left: left}
 	for ; op != ""; op = p.comparator() {
-		p.bounded(len(cmp.Ops)+1, "comparison")
+		p.checkParts(len(cmp.Ops)+1, "comparison")
 		cmp.Ops = append(cmp.Ops, op)
 		cmp.Rights = append(cmp.Rights, p.binary(lowestBinary))
 		h = max(h, p.height)
 	}
-	p.grown(start, h)
+	p.setHeight(start, h)
 	return cmp
 }
 
@@ -224,7 +224,7 @@ func (p *parser) binary(lowest int) Expr {
 		h := p.height
 		p.i++
 		right := p.binary(bp + 1)
-		p.grown(start, max(h, p.height))
+		p.setHeight(start, max(h, p.height))
 		left = &BinOp{Pos: start, Left: left, Op: op.text, OpPos: op.pos(), Right: right}
 	}
 }
@@ -237,7 +237,7 @@ func (p *parser) unary() Expr {
 	defer p.leave()
 	op := p.next()
 	operand := p.unary()
-	p.grown(op.pos(), p.height)
+	p.setHeight(op.pos(), p.height)
 	return &UnaryOp{Pos: op.pos(), Op: op.text, Operand: operand}
 }
 
@@ -252,7 +252,7 @@ func (p *parser) power() Expr {
 	h := p.height
 	op := p.next()
 	exponent := p.unary()
-	p.grown(start, max(h, p.height))
+	p.setHeight(start, max(h, p.height))
 	return &BinOp{Pos: start, Left: base, Op: "**", OpPos: op.pos(), Right: exponent}
 }
 
@@ -262,7 +262,7 @@ func (p *parser) await() Expr {
 	}
 	at := p.next().pos()
 	value := p.primary()
-	p.grown(at, p.height)
+	p.setHeight(at, p.height)
 	return &Await{Pos: at, Value: value}
 }
 
@@ -282,25 +282,25 @@ func (p *parser) primary() Expr {
 			h = max(h, p.height)
 			e = call
 		case p.at("["):
-			p.open1()
+			p.openBracket()
 			index := p.subscript()
-			p.close1("]")
+			p.closeBracket("]")
 			h = max(h, p.height)
 			e = &Subscript{Pos: start, Value: e, Index: index}
 		default:
 			return e
 		}
-		p.grown(start, h)
+		p.setHeight(start, h)
 	}
 }
 
-// open1 and close1 consume a bracket and track the nesting level.
-func (p *parser) open1() token {
+// openBracket and close1 consume a bracket and track the nesting level.
+func (p *parser) openBracket() token {
 	p.level++
 	return p.next()
 }
 
-func (p *parser) close1(text string) {
+func (p *parser) closeBracket(text string) {
 	if !p.at(text) {
 		p.unexpected("")
 	}
@@ -321,7 +321,7 @@ func (p *parser) subscript() Expr {
 		elts = append(elts, p.sliceItem())
 		h = max(h, p.height)
 	}
-	p.grown(start, h)
+	p.setHeight(start, h)
 	return &Tuple{Pos: start, Elts: elts}
 }
 
@@ -355,7 +355,7 @@ func (p *parser) sliceItem() Expr {
 	if p.accept(":") {
 		s.Step = bound()
 	}
-	p.grown(start, h)
+	p.setHeight(start, h)
 	return s
 }
 
@@ -369,6 +369,6 @@ func (p *parser) lambda() Expr {
 	}
 	p.expect(":")
 	body := p.expression()
-	p.grown(at, max(h, p.height))
+	p.setHeight(at, max(h, p.height))
 	return &Lambda{Pos: at, Params: params, Body: body}
 }

@@ -34,7 +34,7 @@ func (p *parser) strings() Expr {
 		return &Constant{Pos: j.at, Value: Bytes(j.text.String())}
 	case j.format:
 		j.flush()
-		p.grown(j.at, p.height)
+		p.setHeight(j.at, p.height)
 		return &JoinedStr{Pos: j.at, Parts: j.parts}
 	default:
 		return &Constant{Pos: j.at, Value: j.text.String()}
@@ -98,7 +98,7 @@ func (p *parser) fstringParts(j *joiner) {
 
 // field parses one replacement field. The text of "{expr=}" goes before it.
 func (p *parser) field(j *joiner, raw bool) {
-	open := p.open1()
+	open := p.openBracket()
 	if t := p.tok(); t.kind == tFClose || t.kind == tFSpec || t.is("!") || t.is("=") {
 		p.fail(t.pos(), "f-string: an expression is required before '%s'", p.shown(t))
 	}
@@ -125,7 +125,7 @@ func (p *parser) field(j *joiner, raw bool) {
 	p.i++
 	p.level--
 	p.leave()
-	p.grown(f.Pos, h)
+	p.setHeight(f.Pos, h)
 	j.parts = append(j.parts, f)
 }
 
@@ -158,7 +158,7 @@ func (p *parser) formatSpec(raw bool) *JoinedStr {
 			h = max(h, p.height)
 		default:
 			j.flush()
-			p.grown(j.at, h)
+			p.setHeight(j.at, h)
 			return &JoinedStr{Pos: j.at, Parts: j.parts}
 		}
 	}

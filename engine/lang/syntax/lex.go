@@ -168,17 +168,17 @@ func (l *lexer) joinLine() {
 	at := l.pos()
 	l.off++
 	if l.off < len(l.src) && l.src[l.off] != '\n' {
-		yielding(l.pos(), "unexpected character after the line continuation character")
+		failLowPriority(l.pos(), "unexpected character after the line continuation character")
 	}
 	if l.off < len(l.src) {
 		l.advance()
 	}
 	if l.off >= len(l.src) {
 		if n := len(l.brackets); n > 0 {
-			yielding(l.brackets[n-1].pos, "'%c' was never closed", l.brackets[n-1].open)
+			failLowPriority(l.brackets[n-1].pos, "'%c' was never closed", l.brackets[n-1].open)
 		}
 		at.Col++
-		yielding(at, "unexpected end of file after the line continuation character")
+		failLowPriority(at, "unexpected end of file after the line continuation character")
 	}
 }
 
@@ -255,7 +255,7 @@ func (l *lexer) indent(in indent) {
 	case in.col > top.col:
 		l.consistent(in.alt > top.alt)
 		if len(l.indents) > maxIndents {
-			yielding(l.pos(), "too many levels of indentation (the limit is %d)", maxIndents)
+			failLowPriority(l.pos(), "too many levels of indentation (the limit is %d)", maxIndents)
 		}
 		l.indents = append(l.indents, in)
 		l.emit(tIndent, l.mark(), "")
@@ -269,7 +269,7 @@ func (l *lexer) indent(in indent) {
 			for l.peek(0) >= 0 && l.peek(0) != '\n' {
 				l.off++
 			}
-			yielding(l.pos(), "unindent does not match any outer indentation level")
+			failLowPriority(l.pos(), "unindent does not match any outer indentation level")
 		}
 		l.consistent(in.alt == top.alt)
 	}
@@ -277,7 +277,7 @@ func (l *lexer) indent(in indent) {
 
 func (l *lexer) consistent(ok bool) {
 	if !ok {
-		yielding(Pos{Line: l.line, Col: 1}, "inconsistent tabs: the indentation depends on how wide a tab is")
+		failLowPriority(Pos{Line: l.line, Col: 1}, "inconsistent tabs: the indentation depends on how wide a tab is")
 	}
 }
 

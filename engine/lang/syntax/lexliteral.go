@@ -203,7 +203,7 @@ type fstring struct {
 // precedence.
 func (f *fstring) fail(at Pos, format string, args ...any) {
 	if f.split {
-		yielding(at, format, args...)
+		failLowPriority(at, format, args...)
 	}
 	fail(at, format, args...)
 }

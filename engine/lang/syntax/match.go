@@ -110,18 +110,18 @@ func (p *parser) numberPattern() {
 }
 
 func (p *parser) sequencePattern(closing string) {
-	p.open1()
+	p.openBracket()
 	for !p.at(closing) {
 		p.maybeStarPattern()
 		if !p.accept(",") {
 			break
 		}
 	}
-	p.close1(closing)
+	p.closeBracket(closing)
 }
 
 func (p *parser) mappingPattern() {
-	p.open1()
+	p.openBracket()
 	for !p.at("}") {
 		if p.accept("**") {
 			p.name()
@@ -134,7 +134,7 @@ func (p *parser) mappingPattern() {
 			break
 		}
 	}
-	p.close1("}")
+	p.closeBracket("}")
 }
 
 // mappingKey is a literal or a dotted name.
@@ -147,7 +147,7 @@ func (p *parser) mappingKey() {
 }
 
 func (p *parser) classPattern() {
-	p.open1()
+	p.openBracket()
 	keywords := false
 	for !p.at(")") {
 		if p.is(tName) && p.ahead().is("=") {
@@ -161,5 +161,5 @@ func (p *parser) classPattern() {
 			break
 		}
 	}
-	p.close1(")")
+	p.closeBracket(")")
 }

@@ -41,7 +41,7 @@ func Parse(filename, text string) (m *Module, err error) {
 	}
 	syntactic := p.attempt(func() { m.Body = p.file() })
 	switch {
-	case syntactic != nil && (lexical == nil || syntactic.indentation || lexical.yields && !p.is(tEOF)):
+	case syntactic != nil && (lexical == nil || syntactic.indentation || lexical.lowPriority && !p.is(tEOF)):
 		panic(syntactic)
 	case lexical != nil:
 		// As in Python, a lexical error takes precedence over a grammar error anywhere, unless that is an earlier
@@ -62,8 +62,8 @@ const (
 	maxParts = 1000
 )
 
-// bounded fails if parts exceeds maxParts.
-func (p *parser) bounded(parts int, of string) {
+// checkParts fails if parts exceeds maxParts.
+func (p *parser) checkParts(parts int, of string) {
 	if parts > maxParts {
 		p.fail(p.here(), "too many parts in one %s (the limit is %d)", of, maxParts)
 	}
@@ -76,12 +76,12 @@ type failure struct {
 	raw bool // no "syntax error" lead-in
 
 	indentation bool
-	yields      bool // a lexical error that an earlier grammar error overrides
+	lowPriority bool // a lexical error that an earlier grammar error overrides
 }
 
-// yielding is like fail for a lexical error that an earlier grammar error overrides.
-func yielding(at Pos, format string, args ...any) {
-	panic(&failure{pos: at, msg: fmt.Sprintf(format, args...), yields: true})
+// failLowPriority is like fail for a lexical error that an earlier grammar error overrides.
+func failLowPriority(at Pos, format string, args ...any) {
+	panic(&failure{pos: at, msg: fmt.Sprintf(format, args...), lowPriority: true})
 }
 
 // attempt runs parse and returns its failure, if any.
@@ -204,8 +204,8 @@ func (p *parser) enter() {
 
 func (p *parser) leave() { p.depth-- }
 
-// grown records the height of a new node whose tallest child has height below.
-func (p *parser) grown(at Pos, below int) {
+// setHeight records the height of a new node whose tallest child has height below.
+func (p *parser) setHeight(at Pos, below int) {
 	if p.height = below + 1; p.height > maxDepth {
 		tooDeep(at)
 	}

@@ -237,7 +237,7 @@ func (p *parser) importFrom() Stmt {
 	}
 	paren := p.at("(")
 	if paren {
-		p.open1()
+		p.openBracket()
 	}
 	for {
 		alias := Alias{Pos: p.here(), Name: p.name().text}
@@ -254,7 +254,7 @@ func (p *parser) importFrom() Stmt {
 		}
 	}
 	if paren {
-		p.close1(")")
+		p.closeBracket(")")
 	}
 	return s
 }
@@ -290,7 +290,7 @@ func (p *parser) typeParams() bool {
 	if !p.at("[") {
 		return false
 	}
-	p.open1()
+	p.openBracket()
 	for {
 		bounded := !p.accept("*") && !p.accept("**")
 		p.name()
@@ -298,7 +298,7 @@ func (p *parser) typeParams() bool {
 			p.expression()
 		}
 		if !p.accept(",") || p.at("]") {
-			p.close1("]")
+			p.closeBracket("]")
 			return true
 		}
 	}
