@@ -31,11 +31,11 @@ type Writer struct {
 	commit Commit
 
 	mu     sync.Mutex
-	queues map[owner]*queue
+	queues map[queueKey]*queue
 }
 
-// owner identifies writes that may share a transaction because they have the same fence.
-type owner struct {
+// queueKey identifies writes that may share a transaction because they have the same fence.
+type queueKey struct {
 	partition string
 	fence     model.Fence
 }
@@ -60,7 +60,7 @@ type member struct {
 
 // New returns a Writer over a store's commit.
 func New(commit Commit) *Writer {
-	return &Writer{commit: commit, queues: map[owner]*queue{}}
+	return &Writer{commit: commit, queues: map[queueKey]*queue{}}
 }
 
 // Commit writes the batch, sharing a transaction with concurrent writes. An unstorable batch fails without affecting
@@ -71,7 +71,7 @@ func (w *Writer) Commit(ctx context.Context, partition string, fence model.Fence
 	if err != nil {
 		return err
 	}
-	of := owner{partition, fence}
+	of := queueKey{partition, fence}
 	m := &member{batch: batch, size: size, lead: make(chan []*member, 1), done: make(chan struct{})}
 	if w.enter(of, m) {
 		return w.run(ctx, of, m, []*member{m})
@@ -96,7 +96,7 @@ func (w *Writer) Commit(ctx context.Context, partition string, fence model.Fence
 }
 
 // enter reports whether m can commit immediately, and queues it if not.
-func (w *Writer) enter(of owner, m *member) (first bool) {
+func (w *Writer) enter(of queueKey, m *member) (first bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	q := w.queues[of]
@@ -113,7 +113,7 @@ func (w *Writer) enter(of owner, m *member) (first bool) {
 }
 
 // withdraw removes m from the queue. It returns false if a transaction has already taken m.
-func (w *Writer) withdraw(of owner, m *member) bool {
+func (w *Writer) withdraw(of queueKey, m *member) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	q := w.queues[of]
@@ -130,7 +130,7 @@ func (w *Writer) withdraw(of owner, m *member) bool {
 }
 
 // run commits members, which include the leader m, and then selects the next leader.
-func (w *Writer) run(ctx context.Context, of owner, m *member, members []*member) error {
+func (w *Writer) run(ctx context.Context, of queueKey, m *member, members []*member) error {
 	// The leader's cancellation must not abort the other writes. The store has its own timeout.
 	shared := ctx
 	if len(members) > 1 {
@@ -148,7 +148,7 @@ func (w *Writer) run(ctx context.Context, of owner, m *member, members []*member
 }
 
 // write commits members together. If the failure may be due to only some of them, it retries each separately.
-func (w *Writer) write(ctx context.Context, of owner, members []*member) {
+func (w *Writer) write(ctx context.Context, of queueKey, members []*member) {
 	batches := make([]state.Batch, len(members))
 	for i, m := range members {
 		batches[i] = m.batch
@@ -167,7 +167,7 @@ func (w *Writer) write(ctx context.Context, of owner, members []*member) {
 
 // next makes the oldest waiting write the leader of the next transaction. It first waits up to half a commit's duration
 // for the writers that just finished to return, so that transactions do not alternate between small and large.
-func (w *Writer) next(of owner, members int, took time.Duration) {
+func (w *Writer) next(of queueKey, members int, took time.Duration) {
 	w.mu.Lock()
 	q := w.queues[of]
 	q.want, q.last = members, took
@@ -183,14 +183,14 @@ func (w *Writer) next(of owner, members int, took time.Duration) {
 		go w.linger(of, full, min(q.last/2, maxLinger))
 		return
 	}
-	w.handOver(of, q)
+	w.promoteLeader(of, q)
 	w.mu.Unlock()
 }
 
 // maxLinger is the longest that a commit is delayed to collect more writes.
 const maxLinger = 2 * time.Millisecond
 
-func (w *Writer) linger(of owner, full <-chan struct{}, moment time.Duration) {
+func (w *Writer) linger(of queueKey, full <-chan struct{}, moment time.Duration) {
 	timer := time.NewTimer(moment)
 	defer timer.Stop()
 	select {
@@ -201,11 +201,11 @@ func (w *Writer) linger(of owner, full <-chan struct{}, moment time.Duration) {
 	defer w.mu.Unlock()
 	q := w.queues[of]
 	q.full = nil
-	w.handOver(of, q)
+	w.promoteLeader(of, q)
 }
 
-// handOver makes the first waiting write the leader, or removes an empty queue. The caller holds mu.
-func (w *Writer) handOver(of owner, q *queue) {
+// promoteLeader makes the first waiting write the leader, or removes an empty queue. The caller holds mu.
+func (w *Writer) promoteLeader(of queueKey, q *queue) {
 	if len(q.waiting) == 0 {
 		delete(w.queues, of)
 		return

@@ -36,9 +36,9 @@ type Form struct {
 	Imported func(ctx context.Context, s *state.Snapshot) error
 }
 
-// ownColumn identifies the legacy schema. The other two columns are missing in release 0.3.
+// legacyColumn identifies the legacy schema. The other two columns are missing in release 0.3.
 const (
-	ownColumn      = "outputs_json"
+	legacyColumn   = "outputs_json"
 	refsColumn     = "ref_digests_json"
 	orderingColumn = "depends_on_json"
 )
@@ -46,7 +46,7 @@ const (
 // Present reports whether the database has the legacy schema.
 func (f Form) Present(ctx context.Context, c Conn) (bool, error) {
 	columns, err := f.columns(ctx, c)
-	return slices.Contains(columns, ownColumn), err
+	return slices.Contains(columns, legacyColumn), err
 }
 
 func (f Form) columns(ctx context.Context, c Conn) (names []string, err error) {

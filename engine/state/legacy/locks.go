@@ -8,9 +8,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// whole is the key of the row in table locks that locks the whole state; it is not a valid node id. Take also inserts a
+// wholeStateKey is the key of the row in table locks that locks the whole state; it is not a valid node id. Take also inserts a
 // row per node, because legacy releases check only those.
-const whole = "*"
+const wholeStateKey = "*"
 
 // Take locks the whole state for ttl. Any unexpired lock of another holder is a LockError. Epochs come from the same
 // counter as the fences of legacy releases (ST-8a).
@@ -32,7 +32,7 @@ func (f Form) Take(ctx context.Context, c Conn, holder string, ttl time.Duration
 	if _, err := c.Exec(ctx, "delete from locks"); err != nil {
 		return model.Fence{}, err
 	}
-	_, err = c.Exec(ctx, "insert into locks (node_id, owner, expires_at, fence) select n.id, cast($1 as text), "+f.Now()+" + cast($2 as double precision), cast($3 as bigint) from (select id from nodes union select '"+whole+"') n",
+	_, err = c.Exec(ctx, "insert into locks (node_id, owner, expires_at, fence) select n.id, cast($1 as text), "+f.Now()+" + cast($2 as double precision), cast($3 as bigint) from (select id from nodes union select '"+wholeStateKey+"') n",
 		holder, ttl.Seconds(), epoch)
 	return model.Fence{Epoch: epoch, Holder: holder}, err
 }
@@ -77,7 +77,7 @@ func (f Form) Release(ctx context.Context, c Conn, fence model.Fence) error {
 
 // Holds reports whether the fence holds the whole state.
 func (f Form) Holds(ctx context.Context, c Conn, fence model.Fence) (held bool, err error) {
-	err = c.Query(ctx, "select 1 from locks where node_id = '"+whole+"' and owner = $1 and fence = $2",
+	err = c.Query(ctx, "select 1 from locks where node_id = '"+wholeStateKey+"' and owner = $1 and fence = $2",
 		func(func(...any) error) error { held = true; return nil }, fence.Holder, fence.Epoch)
 	return held && fence.Holder != "", err
 }
@@ -109,14 +109,14 @@ func (f Form) Break(ctx context.Context, c Conn, holder string) (held bool, err 
 
 // rows returns the rows of table locks. The lock on the whole state has an empty Node.
 func (f Form) rows(ctx context.Context, c Conn) (holds []state.Hold, err error) {
-	err = c.Query(ctx, "select node_id, owner, fence, expires_at - "+f.Now()+" from locks order by case node_id when '"+whole+"' then 0 else 1 end, node_id",
+	err = c.Query(ctx, "select node_id, owner, fence, expires_at - "+f.Now()+" from locks order by case node_id when '"+wholeStateKey+"' then 0 else 1 end, node_id",
 		func(scan func(...any) error) error {
 			h := state.Hold{Lapses: true}
 			var seconds float64
 			if err := scan(&h.Node, &h.Holder, &h.Epoch, &seconds); err != nil {
 				return err
 			}
-			if h.Node == whole {
+			if h.Node == wholeStateKey {
 				h.Node = ""
 			}
 			h.Remaining = time.Duration(min(max(seconds, -1e9), 1e9) * float64(time.Second))

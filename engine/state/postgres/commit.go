@@ -92,7 +92,7 @@ func (s *Store) commitUnder(ctx context.Context, partition string, fence model.F
 	}
 	args = append([]any{id, fence.Epoch, fence.Holder, supportedVersion}, args...)
 	args = append(args, plan.arguments()...)
-	return s.doEither(ctx, what, func(ctx context.Context) error {
+	return s.doOrLegacy(ctx, what, func(ctx context.Context) error {
 		var written bool
 		err := s.pool.QueryRow(asWrite(ctx), commitStatement, args...).Scan(&written)
 		if errors.Is(err, pgx.ErrNoRows) {

@@ -17,7 +17,7 @@ func Driver() state.Driver {
 
 func openWith(ctx context.Context, s state.Settings) (*Store, error) {
 	if s.AddressFile != "" {
-		if err := checkForeign(s.Address, s.AddressFile, s.AddressVariable); err != nil {
+		if err := checkUntrustedDSN(s.Address, s.AddressFile, s.AddressVariable); err != nil {
 			return nil, err
 		}
 	}

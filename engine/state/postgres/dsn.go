@@ -9,10 +9,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// foreignParameters returns the parameters allowed in an untrusted DSN. Others, such as passfile, service, servicefile,
+// untrustedDSNParameters returns the parameters allowed in an untrusted DSN. Others, such as passfile, service, servicefile,
 // sslcert, sslkey and sslrootcert, make the driver open files. An allowlist also rejects parameters that future drivers
 // add.
-func foreignParameters() []string {
+func untrustedDSNParameters() []string {
 	return []string{
 		"host", "port", "user", "password", "dbname",
 		"ssl", "sslmode", "sslnegotiation", "sslsni", "sslcertmode", "channel_binding", "require_auth",
@@ -26,10 +26,10 @@ func foreignParameters() []string {
 	}
 }
 
-// checkForeign rejects a DSN from a project file if it could make the driver open files. elsewhere tells the user where
+// checkUntrustedDSN rejects a DSN from a project file if it could make the driver open files. elsewhere tells the user where
 // to put a trusted DSN. No file is opened for a rejected DSN, and the error never includes it.
-func checkForeign(dsn, file, elsewhere string) error {
-	_, err := pgconn.ParseConfigWithOptions(dsn, pgconn.ParseConfigOptions{ConnStringAllowedKeys: foreignParameters()})
+func checkUntrustedDSN(dsn, file, elsewhere string) error {
+	_, err := pgconn.ParseConfigWithOptions(dsn, pgconn.ParseConfigOptions{ConnStringAllowedKeys: untrustedDSNParameters()})
 	if err == nil {
 		return nil
 	}

@@ -31,7 +31,7 @@ func TestCheckForeign(t *testing.T) {
 		{"postgres://me:hunter2@%zz", "cannot be read", "and not repeated"},
 		{"postgres://h/app?connection%20string%20key%20%22host%22=1", "what a project file may not set", "a key that looks like the message"},
 	} {
-		err := checkForeign(c.dsn, "atlantide.toml", "THE_VARIABLE")
+		err := checkUntrustedDSN(c.dsn, "atlantide.toml", "THE_VARIABLE")
 		switch {
 		case c.says == "" && err != nil:
 			t.Errorf("%q: %v: %s", c.dsn, err, c.reason)

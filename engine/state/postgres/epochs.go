@@ -25,7 +25,7 @@ func (s *Store) Mint(ctx context.Context, partition string) (epoch int64, err er
 			  and not exists (select from schema_migrations where version > $3)
 			returning epoch_minted`, id, s.options.Installation, supportedVersion).Scan(&epoch)
 		if errors.Is(err, pgx.ErrNoRows) {
-			return s.unclaimable(ctx, what, id, model.Fence{})
+			return s.claimError(ctx, what, id, model.Fence{})
 		}
 		return err
 	})
@@ -51,7 +51,7 @@ func (s *Store) Claim(ctx context.Context, partition string, fence model.Fence, 
 		if err != nil || tag.RowsAffected() == 1 {
 			return err
 		}
-		return s.unclaimable(ctx, what, id, fence)
+		return s.claimError(ctx, what, id, fence)
 	})
 }
 
@@ -61,7 +61,7 @@ func (s *Store) ClearHolder(ctx context.Context, partition string, fence model.F
 	if err != nil {
 		return err
 	}
-	return s.doEither(ctx, "release partition "+partition, func(ctx context.Context) error {
+	return s.doOrLegacy(ctx, "release partition "+partition, func(ctx context.Context) error {
 		tag, err := s.pool.Exec(asWrite(ctx), `update partitions set holder = '', lock_ends = null where id = $1 and epoch = $2 and holder = $3 and holder <> ''
 			and not exists (select from schema_migrations where version > $4)`, id, fence.Epoch, fence.Holder, supportedVersion)
 		if err != nil || tag.RowsAffected() == 1 {
@@ -69,12 +69,12 @@ func (s *Store) ClearHolder(ctx context.Context, partition string, fence model.F
 		}
 		return s.writable(ctx)
 	}, func(ctx context.Context) error {
-		return s.writeOlder(ctx, func(c conn) error { return s.form.Release(ctx, c, fence) })
+		return s.writeLegacy(ctx, func(c conn) error { return s.form.Release(ctx, c, fence) })
 	})
 }
 
-// unclaimable returns the error that explains why Mint or Claim matched no row, or nil if fence was already claimed.
-func (s *Store) unclaimable(ctx context.Context, what string, id uuid.UUID, fence model.Fence) error {
+// claimError returns the error that explains why Mint or Claim matched no row, or nil if fence was already claimed.
+func (s *Store) claimError(ctx context.Context, what string, id uuid.UUID, fence model.Fence) error {
 	var installation, holder string
 	var epoch, version int64
 	var deleted bool
@@ -111,7 +111,7 @@ func (s *Store) CheckFence(ctx context.Context, partition string, fence model.Fe
 		return err
 	}
 	what := "check the lock of partition " + partition
-	return s.doEither(ctx, what, func(ctx context.Context) error {
+	return s.doOrLegacy(ctx, what, func(ctx context.Context) error {
 		var current bool
 		err := s.pool.QueryRow(asQuery(ctx), `select exists (select from partitions where id = $1 and epoch = $2 and holder = $3 and holder <> '' and deleted_at is null)
 			and not exists (select from schema_migrations where version > $4)`, id, fence.Epoch, fence.Holder, supportedVersion).Scan(&current)
@@ -120,7 +120,7 @@ func (s *Store) CheckFence(ctx context.Context, partition string, fence model.Fe
 		}
 		return err
 	}, func(ctx context.Context) error {
-		return s.readOlder(ctx, func(c conn) error {
+		return s.readLegacy(ctx, func(c conn) error {
 			held, err := s.form.Holds(ctx, c, fence)
 			if err == nil && !held {
 				err = fenced(what, partition, "the run's lock is not the current one")

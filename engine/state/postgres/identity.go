@@ -16,7 +16,7 @@ func (s *Store) EnsureInstallationID(ctx context.Context, partition string, fenc
 		return "", err
 	}
 	what := "record the installation id of partition " + partition
-	err = s.doEither(ctx, what, again(func(ctx context.Context) error {
+	err = s.doOrLegacy(ctx, what, retryOnce(func(ctx context.Context) error {
 		err := s.pool.QueryRow(asWrite(ctx), `update partitions set installation_id = coalesce(nullif(installation_id, ''), $4)
 			where id = $1 and epoch = $2 and holder = $3 and holder <> '' and deleted_at is null
 			  and not exists (select from schema_migrations where version > $5)

@@ -15,8 +15,8 @@ import (
 )
 
 var (
-	// errOlderForm means that the database has the legacy schema.
-	errOlderForm = errors.New("the schema has the older form")
+	// errLegacySchema means that the database has the legacy schema.
+	errLegacySchema = errors.New("the schema has the older form")
 	// errConverted means that this or another process has converted the legacy schema.
 	errConverted = errors.New("the schema was converted")
 )
@@ -29,29 +29,29 @@ func newForm(o Options) legacy.Form {
 	}
 }
 
-// refuseOlder returns errOlderForm if an unversioned schema contains the legacy tables.
-func (s *Store) refuseOlder(ctx context.Context) error {
+// refuseLegacy returns errLegacySchema if an unversioned schema contains the legacy tables.
+func (s *Store) refuseLegacy(ctx context.Context) error {
 	return s.inTx(ctx, pgx.TxOptions{AccessMode: pgx.ReadOnly}, func(tx pgx.Tx) error {
 		older, err := s.form.Present(ctx, conn{tx})
 		if err == nil && older {
-			err = errOlderForm
+			err = errLegacySchema
 		}
 		return err
 	})
 }
 
-// readOlder runs body in a read transaction on the legacy schema.
-func (s *Store) readOlder(ctx context.Context, body func(c conn) error) error {
-	return s.older(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}, body)
+// readLegacy runs body in a read transaction on the legacy schema.
+func (s *Store) readLegacy(ctx context.Context, body func(c conn) error) error {
+	return s.legacyTx(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}, body)
 }
 
-// writeOlder runs body in a write transaction on the legacy schema. Except for the conversion, only the lock may be
+// writeLegacy runs body in a write transaction on the legacy schema. Except for the conversion, only the lock may be
 // written.
-func (s *Store) writeOlder(ctx context.Context, body func(c conn) error) error {
-	return s.older(ctx, pgx.TxOptions{}, body)
+func (s *Store) writeLegacy(ctx context.Context, body func(c conn) error) error {
+	return s.legacyTx(ctx, pgx.TxOptions{}, body)
 }
 
-func (s *Store) older(ctx context.Context, o pgx.TxOptions, body func(c conn) error) error {
+func (s *Store) legacyTx(ctx context.Context, o pgx.TxOptions, body func(c conn) error) error {
 	err := s.inTx(ctx, o, func(tx pgx.Tx) error {
 		older, err := s.form.Present(ctx, conn{tx})
 		if err == nil && !older {
@@ -75,7 +75,7 @@ func (s *Store) convert(ctx context.Context, what, partition string, fence model
 		return stateError(model.ClassUser, nil, what+": the schema holds a state in the form of an older release, and is only read here: a locked run of the command line converts it")
 	}
 	var kept *state.Snapshot
-	if err := s.readOlder(ctx, func(c conn) (err error) {
+	if err := s.readLegacy(ctx, func(c conn) (err error) {
 		kept, err = s.stillHeld(ctx, c, what, partition, fence)
 		return err
 	}); err != nil {
@@ -84,7 +84,7 @@ func (s *Store) convert(ctx context.Context, what, partition string, fence model
 	if err := s.options.Backup(ctx, kept); err != nil {
 		return stateError(model.ClassUser, err, what+": the schema has the form of an older release and was not converted, because it could not be backed up: "+err.Error())
 	}
-	err := s.writeOlder(ctx, func(c conn) error {
+	err := s.writeLegacy(ctx, func(c conn) error {
 		// Wait for other transactions on these tables; later ones see the new schema.
 		if _, err := c.Exec(ctx, "lock table nodes, meta, locks in access exclusive mode"); err != nil {
 			return err

@@ -23,7 +23,7 @@ func (s *Store) TakeLock(ctx context.Context, partition, holder string, ttl time
 	if holder == "" {
 		return fence, &model.Error{Kind: model.LockError, Class: model.ClassUnknown, Message: what + ": a lock needs a holder"}
 	}
-	err = s.doEither(ctx, what, func(ctx context.Context) error {
+	err = s.doOrLegacy(ctx, what, func(ctx context.Context) error {
 		if err := s.EnsurePartition(ctx, partition, "", ""); err != nil {
 			return err
 		}
@@ -35,11 +35,11 @@ func (s *Store) TakeLock(ctx context.Context, partition, holder string, ttl time
 			  and not exists (select from schema_migrations where version > $6)
 			returning epoch`, id, holder, ttl.Seconds(), s.options.Installation, s.options.LockSkewMargin.Seconds(), supportedVersion).Scan(&fence.Epoch)
 		if errors.Is(err, pgx.ErrNoRows) {
-			return s.untakeable(ctx, what, id)
+			return s.lockError(ctx, what, id)
 		}
 		return err
 	}, func(ctx context.Context) error {
-		return s.writeOlder(ctx, func(c conn) (err error) {
+		return s.writeLegacy(ctx, func(c conn) (err error) {
 			fence, err = s.form.Take(ctx, c, holder, ttl)
 			return err
 		})
@@ -50,8 +50,8 @@ func (s *Store) TakeLock(ctx context.Context, partition, holder string, ttl time
 	return fence, nil
 }
 
-// untakeable returns the error that explains why TakeLock failed.
-func (s *Store) untakeable(ctx context.Context, what string, id uuid.UUID) error {
+// lockError returns the error that explains why TakeLock failed.
+func (s *Store) lockError(ctx context.Context, what string, id uuid.UUID) error {
 	holds, err := s.holds(ctx, id)
 	if err != nil {
 		return err
@@ -72,7 +72,7 @@ func (s *Store) RenewLock(ctx context.Context, partition string, fence model.Fen
 		return err
 	}
 	what := "renew the lock of partition " + partition
-	return s.doEither(ctx, what, func(ctx context.Context) error {
+	return s.doOrLegacy(ctx, what, func(ctx context.Context) error {
 		tag, err := s.pool.Exec(asWrite(ctx), `update partitions set lock_ends = clock_timestamp() + make_interval(secs => $4)
 			where id = $1 and epoch = $2 and holder = $3 and holder <> '' and deleted_at is null
 			  and not exists (select from schema_migrations where version > $5)`, id, fence.Epoch, fence.Holder, ttl.Seconds(), supportedVersion)
@@ -81,7 +81,7 @@ func (s *Store) RenewLock(ctx context.Context, partition string, fence model.Fen
 		}
 		return s.refusal(ctx, what, id, fence)
 	}, func(ctx context.Context) error {
-		return s.writeOlder(ctx, func(c conn) error {
+		return s.writeLegacy(ctx, func(c conn) error {
 			renewed, err := s.form.Renew(ctx, c, fence, ttl)
 			if err == nil && !renewed {
 				err = fenced(what, partition, "the run's lock is not the current one")
@@ -97,11 +97,11 @@ func (s *Store) Holds(ctx context.Context, partition string) (holds []state.Hold
 	if err != nil {
 		return nil, err
 	}
-	err = s.readEither(ctx, "list the locks of partition "+partition, again(func(ctx context.Context) (err error) {
+	err = s.readOrLegacy(ctx, "list the locks of partition "+partition, retryOnce(func(ctx context.Context) (err error) {
 		holds, err = s.holds(ctx, id)
 		return err
 	}), func(ctx context.Context) error {
-		return s.readOlder(ctx, func(c conn) (err error) {
+		return s.readLegacy(ctx, func(c conn) (err error) {
 			holds, err = s.form.Listed(ctx, c)
 			return err
 		})
@@ -129,7 +129,7 @@ func (s *Store) BreakLock(ctx context.Context, partition, holder string) (held b
 	if err != nil {
 		return false, err
 	}
-	err = s.doEither(ctx, "break the lock of partition "+partition, func(ctx context.Context) error {
+	err = s.doOrLegacy(ctx, "break the lock of partition "+partition, func(ctx context.Context) error {
 		tag, err := s.pool.Exec(asWrite(ctx), `update partitions set epoch_minted = epoch_minted + 1, epoch = epoch_minted + 1, holder = '', lock_ends = null
 			where id = $1 and installation = $2 and holder = $3 and holder <> '' and deleted_at is null
 			  and not exists (select from schema_migrations where version > $4)`, id, s.options.Installation, holder, supportedVersion)
@@ -141,7 +141,7 @@ func (s *Store) BreakLock(ctx context.Context, partition, holder string) (held b
 		}
 		return s.writable(ctx)
 	}, func(ctx context.Context) error {
-		return s.writeOlder(ctx, func(c conn) (err error) {
+		return s.writeLegacy(ctx, func(c conn) (err error) {
 			held, err = s.form.Break(ctx, c, holder)
 			return err
 		})

@@ -62,7 +62,7 @@ func (s *Store) ensureSchema(ctx context.Context) error {
 		return err
 	}
 	if version == 0 {
-		if err := s.refuseOlder(ctx); err != nil {
+		if err := s.refuseLegacy(ctx); err != nil {
 			return err
 		}
 	}

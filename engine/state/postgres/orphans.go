@@ -97,7 +97,7 @@ func (s *Store) OrphansBefore(ctx context.Context, before time.Time, limit int) 
 
 // StackPartitions implements state.StackLister. It reads only columns that readableVersion has.
 func (s *Store) StackPartitions(ctx context.Context, selector string, limit int) (found []state.Partition, err error) {
-	err = s.readEither(ctx, "look for the Stacks of an operator", again(func(ctx context.Context) error {
+	err = s.readOrLegacy(ctx, "look for the Stacks of an operator", retryOnce(func(ctx context.Context) error {
 		rows, err := s.pool.Query(asQuery(ctx), `select id::text, installation, namespace, name, ended_by, serial, `+countResources+`
 			from partitions p where name <> '' and ended_by in ('', 'orphaned', 'vanished') and $1 in ('', namespace || '/' || name, id::text)
 			order by ended_by <> '', namespace, name, created_at limit $2`, selector, limit)
@@ -194,7 +194,7 @@ func (s *Store) PurgePartition(ctx context.Context, partition, namespace string)
 		if err != nil || tag.RowsAffected() == 1 {
 			return err
 		}
-		return s.unpurgeable(ctx, what, id)
+		return s.purgeError(ctx, what, id)
 	})
 	return purged, err
 }
@@ -204,8 +204,8 @@ func (s *Store) PurgePartition(ctx context.Context, partition, namespace string)
 const endedPartition = `select id from partitions where id = $1 and installation = $2 and namespace = $3 and deleted_at is not null and holder = ''
 	and not exists (select from schema_migrations where version > $4) for update`
 
-// unpurgeable returns the error that explains why nothing was purged.
-func (s *Store) unpurgeable(ctx context.Context, what string, id uuid.UUID) error {
+// purgeError returns the error that explains why nothing was purged.
+func (s *Store) purgeError(ctx context.Context, what string, id uuid.UUID) error {
 	found, err := s.checkPartition(ctx, id)
 	if err != nil && !errors.Is(err, state.ErrPartitionDeleted) {
 		return err

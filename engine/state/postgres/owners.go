@@ -117,7 +117,7 @@ func (s *Store) ownPartition(row pgx.Row) (*state.Partition, error) {
 
 // Heartbeat implements state.Owners. Heartbeats are both written and compared using the server's clock.
 func (s *Store) Heartbeat(ctx context.Context, validFor time.Duration) error {
-	return s.do(ctx, "record the installation's heartbeat", again(func(ctx context.Context) error {
+	return s.do(ctx, "record the installation's heartbeat", retryOnce(func(ctx context.Context) error {
 		tag, err := s.pool.Exec(ctx, `insert into heartbeats (installation, seen_at, valid_for)
 			select $1, now(), make_interval(secs => $3) where not exists (select from schema_migrations where version > $2)
 			on conflict (installation) do update set seen_at = excluded.seen_at, valid_for = excluded.valid_for`,

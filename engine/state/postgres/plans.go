@@ -84,7 +84,7 @@ func propose(ctx context.Context, tx pgx.Tx, id uuid.UUID, proposed *state.PlanR
 	if current != nil {
 		next.Generation = current.Generation + 1
 	}
-	if keeps(current, proposed) {
+	if samePlan(current, proposed) {
 		next.ID = current.ID
 		return refreshPlan(ctx, tx, id, &next)
 	}
@@ -126,9 +126,9 @@ func admit(current, proposed *state.PlanRecord, live model.Fence) error {
 	}
 }
 
-// keeps reports whether the proposal is equivalent to the current record, so that the record and its approval stay
+// samePlan reports whether the proposal is equivalent to the current record, so that the record and its approval stay
 // valid.
-func keeps(current, proposed *state.PlanRecord) bool {
+func samePlan(current, proposed *state.PlanRecord) bool {
 	if current == nil || current.Status != proposed.Status || current.ChangesetDigest != proposed.ChangesetDigest {
 		return false
 	}

@@ -16,14 +16,14 @@ func (s *Store) Serial(ctx context.Context, partition string) (serial int64, err
 	if err != nil {
 		return 0, err
 	}
-	err = s.readEither(ctx, "read the serial of partition "+partition, again(func(ctx context.Context) error {
+	err = s.readOrLegacy(ctx, "read the serial of partition "+partition, retryOnce(func(ctx context.Context) error {
 		err := s.pool.QueryRow(asQuery(ctx), "select serial from partitions where id = $1", id).Scan(&serial)
 		if errors.Is(err, pgx.ErrNoRows) {
 			return nil
 		}
 		return err
 	}), func(ctx context.Context) error {
-		return s.readOlder(ctx, func(c conn) (err error) {
+		return s.readLegacy(ctx, func(c conn) (err error) {
 			if partition == state.CommandLinePartition {
 				serial, err = s.form.Serial(ctx, c)
 			}
@@ -41,7 +41,7 @@ func (s *Store) Load(ctx context.Context, partition string) (snapshot *state.Sna
 		return nil, err
 	}
 	snapshot = state.NewSnapshot()
-	err = s.readEither(ctx, "load partition "+partition, again(func(ctx context.Context) error {
+	err = s.readOrLegacy(ctx, "load partition "+partition, retryOnce(func(ctx context.Context) error {
 		snapshot = state.NewSnapshot()
 		meter := state.MeterLoad(ctx)
 		batch := &pgx.Batch{}
@@ -53,7 +53,7 @@ func (s *Store) Load(ctx context.Context, partition string) (snapshot *state.Sna
 			return tx.SendBatch(asQuery(ctx), batch).Close()
 		})
 	}), func(ctx context.Context) error {
-		return s.readOlder(ctx, func(c conn) (err error) {
+		return s.readLegacy(ctx, func(c conn) (err error) {
 			if snapshot = state.NewSnapshot(); partition == state.CommandLinePartition {
 				snapshot, err = s.form.Load(ctx, c, partition)
 			}
@@ -93,7 +93,7 @@ const rowsQuery = `select n.* from (select ''::text as account, ''::text as regi
 func loadRows(rows pgx.Rows, into *state.Snapshot, meter *state.LoadMeter) error {
 	var r state.Row
 	var c state.Columns
-	shared := words{}
+	shared := internTable{}
 	fields := []any{
 		text{&r.ID, nil}, text{&r.Type, shared}, text{&r.Kind, shared}, text{&r.Environment, shared}, text{&r.Provider, shared}, text{&r.ProviderVersion, shared}, text{&r.InputHash, nil},
 		text{&r.Status, shared}, text{&r.RowUID, nil}, text{&r.Attempt, nil}, &r.PreventDestroy, &r.CreateBeforeDestroy, &r.UpdatedAt, &r.Epoch,
@@ -122,7 +122,7 @@ func loadRows(rows pgx.Rows, into *state.Snapshot, meter *state.LoadMeter) error
 // text scans a column into a string, optionally interning it.
 type text struct {
 	into   *string
-	shared words // nil = do not intern
+	shared internTable // nil = do not intern
 }
 
 // ScanBytes implements pgtype.BytesScanner.
@@ -140,8 +140,8 @@ func (t text) ScanBytes(v []byte) error {
 	return nil
 }
 
-// words is a table of interned strings.
-type words map[string]string
+// internTable is a table of interned strings.
+type internTable map[string]string
 
 // document scans a column without copying. The bytes are valid until the next row is read.
 type document struct{ into *[]byte }

@@ -17,7 +17,7 @@ func TestOnlyTablesAreRead(t *testing.T) {
 	const endless = "with recursive n(i) as (select 1 union all select (i + 1) % 7 from n) select "
 	for i, c := range []struct {
 		reason, mentions string
-		older            bool
+		legacyTx         bool
 		statements       []string
 	}{
 		{"a view that never ends", "a view, nodes", false, []string{"alter table nodes rename to x", "create view nodes as " + endless + "i from n"}},
@@ -33,7 +33,7 @@ func TestOnlyTablesAreRead(t *testing.T) {
 			change := func(o *Options) { o.Schema, o.Installation = schema, state.CommandLineInstallation }
 			made := open(t, dsn, change)
 			statements := c.statements
-			if c.older {
+			if c.legacyTx {
 				statements = slices.Concat([]string{"create schema " + schema}, statetest.OlderForm("jsonb", "boolean", true), c.statements)
 			} else {
 				statetest.TakeEpoch(t, made, statetest.NewPartition(t, made), "before")

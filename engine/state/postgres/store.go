@@ -171,17 +171,17 @@ func (s *Store) writable(ctx context.Context) error {
 // do ensures the schema and runs operation within the timeout. It converts a failure to a StateError prefixed with
 // what.
 func (s *Store) do(ctx context.Context, what string, operation func(context.Context) error) error {
-	return s.doEither(ctx, what, operation, func(context.Context) error {
+	return s.doOrLegacy(ctx, what, operation, func(context.Context) error {
 		return stateError(model.ClassUser, nil, what+": the schema holds a state in the form of an older release: convert it with a locked run of the command line, or use another schema")
 	})
 }
 
-// doEither is like do, but calls older instead of ours if the database has the legacy schema.
-func (s *Store) doEither(ctx context.Context, what string, ours, older func(context.Context) error) error {
+// doOrLegacy is like do, but calls older instead of ours if the database has the legacy schema.
+func (s *Store) doOrLegacy(ctx context.Context, what string, ours, older func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, s.options.Timeout)
 	defer cancel()
 	err := s.attempt(ctx, ours)
-	if errors.Is(err, errOlderForm) {
+	if errors.Is(err, errLegacySchema) {
 		if err = older(ctx); errors.Is(err, errConverted) {
 			err = s.attempt(ctx, ours)
 		}
@@ -189,15 +189,15 @@ func (s *Store) doEither(ctx context.Context, what string, ours, older func(cont
 	return failure(what, err)
 }
 
-// readEither is like doEither for reads, and does nothing if there are no tables. It neither creates tables nor
+// readOrLegacy is like doOrLegacy for reads, and does nothing if there are no tables. It neither creates tables nor
 // migrates a readable schema: a plan must not write, its user may lack the privilege, and a migration would lock out
 // users of the previous release.
-func (s *Store) readEither(ctx context.Context, what string, ours, older func(context.Context) error) error {
+func (s *Store) readOrLegacy(ctx context.Context, what string, ours, older func(context.Context) error) error {
 	if !s.migrated.Load() {
 		ctx, cancel := context.WithTimeout(ctx, s.options.Timeout)
 		defer cancel()
 		switch version, err := s.foundVersion(ctx); {
-		case errors.Is(err, errOlderForm):
+		case errors.Is(err, errLegacySchema):
 		case err != nil:
 			return failure(what, err)
 		case version == 0:
@@ -206,16 +206,16 @@ func (s *Store) readEither(ctx context.Context, what string, ours, older func(co
 			return failure(what, ours(ctx))
 		}
 	}
-	return s.doEither(ctx, what, ours, older)
+	return s.doOrLegacy(ctx, what, ours, older)
 }
 
-// foundVersion returns the schema version, 0 if there are no tables, or errOlderForm for the legacy schema.
+// foundVersion returns the schema version, 0 if there are no tables, or errLegacySchema for the legacy schema.
 func (s *Store) foundVersion(ctx context.Context) (version int64, err error) {
-	err = again(func(ctx context.Context) (err error) {
+	err = retryOnce(func(ctx context.Context) (err error) {
 		if version, err = s.schemaVersion(ctx); err != nil || version > 0 {
 			return err
 		}
-		return s.refuseOlder(ctx)
+		return s.refuseLegacy(ctx)
 	})(ctx)
 	return version, err
 }
@@ -239,10 +239,10 @@ func (s *Store) attempt(ctx context.Context, operation func(context.Context) err
 
 // read is like do for idempotent operations. It retries once, in case the server has closed a pooled connection.
 func (s *Store) read(ctx context.Context, what string, operation func(context.Context) error) error {
-	return s.do(ctx, what, again(operation))
+	return s.do(ctx, what, retryOnce(operation))
 }
 
-func again(operation func(context.Context) error) func(context.Context) error {
+func retryOnce(operation func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
 		err := operation(ctx)
 		if isUnavailable(err) && ctx.Err() == nil {

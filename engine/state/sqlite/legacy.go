@@ -22,25 +22,25 @@ func newForm(o Options) legacy.Form {
 	}
 }
 
-// readOlder runs body in a read transaction on a legacy file.
-func (s *Store) readOlder(ctx context.Context, body func(ctx context.Context, c conn) error) error {
-	return s.older(ctx, &sql.TxOptions{ReadOnly: true}, body)
+// readLegacy runs body in a read transaction on a legacy file.
+func (s *Store) readLegacy(ctx context.Context, body func(ctx context.Context, c conn) error) error {
+	return s.legacyTx(ctx, &sql.TxOptions{ReadOnly: true}, body)
 }
 
-// writeOlder runs body in a write transaction on a legacy file. Except for the conversion, only the lock may be
+// writeLegacy runs body in a write transaction on a legacy file. Except for the conversion, only the lock may be
 // written.
-func (s *Store) writeOlder(ctx context.Context, body func(ctx context.Context, c conn) error) error {
-	return s.older(ctx, nil, body)
+func (s *Store) writeLegacy(ctx context.Context, body func(ctx context.Context, c conn) error) error {
+	return s.legacyTx(ctx, nil, body)
 }
 
-func (s *Store) older(ctx context.Context, o *sql.TxOptions, body func(ctx context.Context, c conn) error) error {
+func (s *Store) legacyTx(ctx context.Context, o *sql.TxOptions, body func(ctx context.Context, c conn) error) error {
 	db, err := s.open(false)
 	if err != nil {
 		return err
 	}
 	return s.inTx(ctx, db, o, func(tx *sql.Tx) error {
-		switch err := s.refuseOlder(ctx, tx); {
-		case errors.Is(err, errOlderForm):
+		switch err := s.refuseLegacy(ctx, tx); {
+		case errors.Is(err, errLegacySchema):
 			return body(ctx, conn{tx})
 		case err != nil:
 			return err
@@ -57,7 +57,7 @@ func (s *Store) convert(ctx context.Context, partition string, fence model.Fence
 		return stateError(model.ClassUser, nil, "the state file has the form of an older release, which holds one state only: convert it with a locked run of the command line")
 	}
 	var kept *state.Snapshot
-	if err := s.readOlder(ctx, func(ctx context.Context, c conn) (err error) {
+	if err := s.readLegacy(ctx, func(ctx context.Context, c conn) (err error) {
 		kept, err = s.stillHeld(ctx, c, partition, fence)
 		return err
 	}); err != nil {
@@ -69,7 +69,7 @@ func (s *Store) convert(ctx context.Context, partition string, fence model.Fence
 	if err := s.options.Backup(ctx, kept); err != nil {
 		return stateError(model.ClassUser, err, "the state file has the form of an older release and was not converted, because it could not be backed up: "+err.Error())
 	}
-	err := s.writeOlder(ctx, func(ctx context.Context, c conn) error {
+	err := s.writeLegacy(ctx, func(ctx context.Context, c conn) error {
 		current, err := s.stillHeld(ctx, c, partition, fence)
 		if err != nil {
 			return err

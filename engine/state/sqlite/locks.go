@@ -58,7 +58,7 @@ func (s *Store) TakeLock(ctx context.Context, partition, holder string, ttl time
 			return err
 		})
 	}, func(ctx context.Context) error {
-		return s.writeOlder(ctx, func(ctx context.Context, c conn) (err error) {
+		return s.writeLegacy(ctx, func(ctx context.Context, c conn) (err error) {
 			fence, err = s.form.Take(ctx, c, holder, ttl)
 			return err
 		})
@@ -81,7 +81,7 @@ func (s *Store) RenewLock(ctx context.Context, partition string, fence model.Fen
 			return err
 		})
 	}, func(ctx context.Context) error {
-		return s.writeOlder(ctx, func(ctx context.Context, c conn) error {
+		return s.writeLegacy(ctx, func(ctx context.Context, c conn) error {
 			renewed, err := s.form.Renew(ctx, c, fence, ttl)
 			if err == nil && !renewed {
 				err = fenced(partition, "the run's lock is not the current one")
@@ -99,7 +99,7 @@ func (s *Store) ClearHolder(ctx context.Context, partition string, fence model.F
 			return err
 		})
 	}, func(ctx context.Context) error {
-		return s.writeOlder(ctx, func(ctx context.Context, c conn) error { return s.form.Release(ctx, c, fence) })
+		return s.writeLegacy(ctx, func(ctx context.Context, c conn) error { return s.form.Release(ctx, c, fence) })
 	})
 }
 
@@ -114,7 +114,7 @@ func (s *Store) Holds(ctx context.Context, partition string) (holds []state.Hold
 			return err
 		})
 	}, func(ctx context.Context) error {
-		return s.readOlder(ctx, func(ctx context.Context, c conn) (err error) {
+		return s.readLegacy(ctx, func(ctx context.Context, c conn) (err error) {
 			holds, err = s.form.Listed(ctx, c)
 			return err
 		})
@@ -131,7 +131,7 @@ func (s *Store) BreakLock(ctx context.Context, partition, holder string) (held b
 			return err
 		})
 	}, func(ctx context.Context) error {
-		return s.writeOlder(ctx, func(ctx context.Context, c conn) (err error) {
+		return s.writeLegacy(ctx, func(ctx context.Context, c conn) (err error) {
 			held, err = s.form.Break(ctx, c, holder)
 			return err
 		})

@@ -21,7 +21,7 @@ func (s *Store) Serial(ctx context.Context, partition string) (serial int64, err
 			return err
 		})
 	}, func(ctx context.Context) error {
-		return s.readOlder(ctx, func(ctx context.Context, c conn) (err error) {
+		return s.readLegacy(ctx, func(ctx context.Context, c conn) (err error) {
 			if partition == state.CommandLinePartition {
 				serial, err = s.form.Serial(ctx, c)
 			}
@@ -53,7 +53,7 @@ func (s *Store) Load(ctx context.Context, partition string) (*state.Snapshot, er
 			return errors.Join(loadRows(ctx, tx, partition, snapshot), loadPending(ctx, tx, partition, snapshot), loadOutputs(ctx, tx, partition, snapshot))
 		})
 	}, func(ctx context.Context) error {
-		return s.readOlder(ctx, func(ctx context.Context, c conn) (err error) {
+		return s.readLegacy(ctx, func(ctx context.Context, c conn) (err error) {
 			if partition == state.CommandLinePartition {
 				snapshot, err = s.form.Load(ctx, c, partition)
 			}

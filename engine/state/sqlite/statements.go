@@ -52,7 +52,7 @@ func prepare(ctx context.Context, p preparer) (_ statements, err error) {
 }
 
 // statements returns the commit statements, prepared once per open file. They need current tables, so it migrates the
-// file first. A legacy file yields errOlderForm.
+// file first. A legacy file yields errLegacySchema.
 func (s *Store) statements(ctx context.Context, db *sql.DB) (statements, error) {
 	s.mu.Lock()
 	prepared := s.prepared

@@ -48,9 +48,9 @@ type Store struct {
 	mu   sync.Mutex
 	db   *sql.DB     // nil until the file is there
 	file os.FileInfo // of the file that db has open
-	// still reads the file if its directory is read-only. It is opened on demand.
-	still *sql.DB
-	// checked is set once the file has passed onlyTables.
+	// immutable reads the file if its directory is read-only. It is opened on demand.
+	immutable *sql.DB
+	// checked is set once the file has passed checkPlainTables.
 	checked  bool
 	prepared statements // of db; nil before the first commit
 }
@@ -90,12 +90,12 @@ func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var err error
-	for _, db := range []*sql.DB{s.db, s.still} {
+	for _, db := range []*sql.DB{s.db, s.immutable} {
 		if db != nil {
 			err = errors.Join(err, db.Close())
 		}
 	}
-	s.db, s.still, s.checked, s.prepared = nil, nil, false, nil
+	s.db, s.immutable, s.checked, s.prepared = nil, nil, false, nil
 	return err
 }
 
@@ -125,16 +125,16 @@ func (s *Store) open(create bool) (*sql.DB, error) {
 	if s.file, err = os.Stat(s.options.Path); err != nil {
 		return nil, err
 	}
-	if err := ownCompanions(s.options.Path); err != nil {
+	if err := checkSidecars(s.options.Path); err != nil {
 		return nil, err
 	}
 	s.db, err = sql.Open("sqlite", s.dsn())
 	return s.db, err
 }
 
-// inPlace fails if the open file was replaced or removed. Other processes would then lock a different file and never
+// checkSameFile fails if the open file was replaced or removed. Other processes would then lock a different file and never
 // see our writes.
-func (s *Store) inPlace() error {
+func (s *Store) checkSameFile() error {
 	s.mu.Lock()
 	opened := s.file
 	s.mu.Unlock()
@@ -174,10 +174,10 @@ func (s *Store) uri(settings url.Values) string {
 	return (&url.URL{Scheme: "file", Path: path, RawQuery: settings.Encode()}).String()
 }
 
-// errOlderForm means that the file has the legacy schema.
-var errOlderForm = errors.New("the file has the older form")
+// errLegacySchema means that the file has the legacy schema.
+var errLegacySchema = errors.New("the file has the older form")
 
-// read runs body in a read transaction. It skips body if the file is missing or empty, and returns errOlderForm for a
+// read runs body in a read transaction. It skips body if the file is missing or empty, and returns errLegacySchema for a
 // legacy file.
 func (s *Store) read(ctx context.Context, body func(ctx context.Context, tx *sql.Tx) error) error {
 	db, err := s.open(false)
@@ -190,7 +190,7 @@ func (s *Store) read(ctx context.Context, body func(ctx context.Context, tx *sql
 			return err
 		}
 		if version == 0 {
-			return s.refuseOlder(ctx, tx)
+			return s.refuseLegacy(ctx, tx)
 		}
 		if err := supported(version); err != nil {
 			return err
@@ -218,7 +218,7 @@ func (s *Store) openWritable() (*sql.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	return db, s.inPlace()
+	return db, s.checkSameFile()
 }
 
 func (s *Store) writeTx(ctx context.Context, db *sql.DB, body func(*sql.Tx) error) error {
@@ -229,14 +229,14 @@ func (s *Store) writeTx(ctx context.Context, db *sql.DB, body func(*sql.Tx) erro
 	return err
 }
 
-// upgrade migrates the tables. It returns errOlderForm for a legacy file.
+// upgrade migrates the tables. It returns errLegacySchema for a legacy file.
 func (s *Store) upgrade(ctx context.Context, tx *sql.Tx) error {
 	version, err := schemaVersion(ctx, tx)
 	if err != nil {
 		return err
 	}
 	if version == 0 {
-		if err := s.refuseOlder(ctx, tx); err != nil {
+		if err := s.refuseLegacy(ctx, tx); err != nil {
 			return err
 		}
 	}
@@ -251,20 +251,20 @@ func (s *Store) writeExisting(ctx context.Context, body func(ctx context.Context
 	return s.write(ctx, body)
 }
 
-func (s *Store) refuseOlder(ctx context.Context, tx *sql.Tx) error {
+func (s *Store) refuseLegacy(ctx context.Context, tx *sql.Tx) error {
 	older, err := s.form.Present(ctx, conn{tx})
 	if err == nil && older {
-		err = errOlderForm
+		err = errLegacySchema
 	}
 	return err
 }
 
 func (s *Store) inTx(ctx context.Context, db *sql.DB, o *sql.TxOptions, body func(*sql.Tx) error) error {
 	err := s.transact(ctx, db, o, body)
-	if o == nil || !o.ReadOnly || !needsFolder(err) {
+	if o == nil || !o.ReadOnly || !isReadOnlyDir(err) {
 		return err
 	}
-	still, openErr := s.openStill()
+	still, openErr := s.openImmutable()
 	if openErr != nil || still == nil {
 		return err
 	}
@@ -276,7 +276,7 @@ func (s *Store) transact(ctx context.Context, db *sql.DB, o *sql.TxOptions, body
 	if err != nil {
 		return err
 	}
-	if err = s.onlyTables(ctx, tx); err == nil {
+	if err = s.checkPlainTables(ctx, tx); err == nil {
 		err = body(tx)
 	}
 	if err != nil {
@@ -290,9 +290,9 @@ func (s *Store) transact(ctx context.Context, db *sql.DB, o *sql.TxOptions, body
 func (s *Store) do(ctx context.Context, what string, ours, older func(ctx context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, s.options.Timeout)
 	defer cancel()
-	err := patiently(ctx, func(ctx context.Context) error {
+	err := retryWhileBusy(ctx, func(ctx context.Context) error {
 		err := ours(ctx)
-		if errors.Is(err, errOlderForm) {
+		if errors.Is(err, errLegacySchema) {
 			if err = older(ctx); errors.Is(err, errConverted) {
 				err = ours(ctx)
 			}
@@ -302,9 +302,9 @@ func (s *Store) do(ctx context.Context, what string, ours, older func(ctx contex
 	return failure(what+" in "+s.options.Path, err)
 }
 
-// patiently retries operation while the database is busy, in which case it had no effect. SQLite normally waits by
+// retryWhileBusy retries operation while the database is busy, in which case it had no effect. SQLite normally waits by
 // itself, but not when several processes switch a new file to WAL mode.
-func patiently(ctx context.Context, operation func(context.Context) error) error {
+func retryWhileBusy(ctx context.Context, operation func(context.Context) error) error {
 	const pause = 20 * time.Millisecond
 	for {
 		err := operation(ctx)

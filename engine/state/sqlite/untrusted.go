@@ -16,10 +16,10 @@ import (
 // A state file is untrusted, because it may come with a repository. Views, triggers, generated columns and expressions
 // in indexes, defaults or checks can take unbounded time or memory, so they are rejected before the first read.
 
-// foreign finds the first such object. SQLite verifies the type and names of a sqlite_master row against its SQL, but
+// unsafeObjectQuery finds the first such object. SQLite verifies the type and names of a sqlite_master row against its SQL, but
 // not the root page of a trigger; a virtual table has no root page. The query avoids listing the columns of a view,
 // which would make SQLite expand it.
-const foreign = `select o.type, o.name from sqlite_master o
+const unsafeObjectQuery = `select o.type, o.name from sqlite_master o
 	where lower(o.tbl_name) in ('schema_migrations', 'partitions', 'nodes', 'pending_destroys', 'outputs', 'meta', 'locks')
 	and case
 		when o.type not in ('table', 'index') or coalesce(o.rootpage, 0) = 0 then true
@@ -30,8 +30,8 @@ const foreign = `select o.type, o.name from sqlite_master o
 	order by o.type not in ('view', 'trigger')
 	limit 1`
 
-// onlyTables rejects a file whose tables are not plain tables. The check runs once per open file.
-func (s *Store) onlyTables(ctx context.Context, tx *sql.Tx) error {
+// checkPlainTables rejects a file whose tables are not plain tables. The check runs once per open file.
+func (s *Store) checkPlainTables(ctx context.Context, tx *sql.Tx) error {
 	s.mu.Lock()
 	checked := s.checked
 	s.mu.Unlock()
@@ -39,7 +39,7 @@ func (s *Store) onlyTables(ctx context.Context, tx *sql.Tx) error {
 		return nil
 	}
 	var kind, name string
-	switch err := tx.QueryRowContext(ctx, foreign).Scan(&kind, &name); {
+	switch err := tx.QueryRowContext(ctx, unsafeObjectQuery).Scan(&kind, &name); {
 	case errors.Is(err, sql.ErrNoRows):
 	case err != nil:
 		return err
@@ -54,10 +54,10 @@ func (s *Store) onlyTables(ctx context.Context, tx *sql.Tx) error {
 	return nil
 }
 
-// ownCompanions rejects sidecar files (-wal, -shm, -journal) that are not regular files, since a repository may have
+// checkSidecars rejects sidecar files (-wal, -shm, -journal) that are not regular files, since a repository may have
 // planted them. They are located next to the database after resolving symlinks. SQLite itself would report a symlink as
 // a permission error, and block on a FIFO.
-func ownCompanions(path string) error {
+func checkSidecars(path string) error {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
 	}

@@ -25,7 +25,7 @@ func TestOnlyTablesAreRead(t *testing.T) {
 	}
 	for _, c := range []struct {
 		reason, mentions string
-		older            bool
+		legacyTx         bool
 		statements       []string
 	}{
 		{"a view that never ends", "view 'nodes'", false, ours("drop table nodes", "create view nodes as "+endless+"i as id, i as partition_id, 's:t:a' as type from n")},
@@ -52,7 +52,7 @@ func TestOnlyTablesAreRead(t *testing.T) {
 	} {
 		t.Run(c.reason, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "state.db")
-			if !c.older {
+			if !c.legacyTx {
 				s := open(t, path)
 				take(t, s, "before")
 				if err := s.Close(); err != nil {

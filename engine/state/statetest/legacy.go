@@ -208,7 +208,7 @@ func lockConvertsNothing(o *older) {
 	o.wantOlder("after a run that wrote nothing", true)
 }
 
-// A legacy release's lock is respected until it expires, and its later fences supersede ours.
+// A legacy release's lock is respected until it expires.
 func holdsOfOthers(o *older) {
 	if err := o.Exec(o.ctx, "insert into locks values ('s:local.Null:b', 'python', 4e9, 7)"); err != nil {
 		o.Fatal(err)
