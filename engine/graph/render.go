@@ -20,14 +20,14 @@ const (
 	MarkDelete  Mark = "delete"
 )
 
-// colours is the style of a mark. Destructive actions are also dashed, for colour-blind readers.
-type colours struct {
+// markStyle is the style of a mark. Destructive actions are also dashed, for colour-blind readers.
+type markStyle struct {
 	mark         Mark
 	fill, stroke string
 	dashed       bool
 }
 
-var marked = []colours{
+var markStyles = []markStyle{
 	{MarkCreate, "#dcf5de", "#1f7a33", false},
 	{MarkUpdate, "#fff3cd", "#8a6d00", false},
 	{MarkReplace, "#ffe2cc", "#b34a00", true},
@@ -60,7 +60,7 @@ func Mermaid(g *Graph, marks map[string]Mark) string {
 			fmt.Fprintf(&b, "\n  n%d --> n%d", dep, i)
 		}
 	}
-	others := g.others(marks)
+	others := g.markedOnly(marks)
 	for i, id := range others {
 		fmt.Fprintf(&b, "\n  n%d[%s]", len(g.ids)+i, mermaidText(id))
 	}
@@ -69,7 +69,7 @@ func Mermaid(g *Graph, marks map[string]Mark) string {
 }
 
 func (g *Graph) mermaidMarks(b *strings.Builder, ids []string, marks map[string]Mark) {
-	for _, c := range marked {
+	for _, c := range markStyles {
 		var names []string
 		for i, id := range ids {
 			if marks[id] == c.mark {
@@ -99,8 +99,8 @@ func DOT(g *Graph, marks map[string]Mark) string {
 			fmt.Fprintf(&b, "  %s -> %s;\n", dotText(g.ids[dep]), dotText(id))
 		}
 	}
-	for _, id := range slices.Concat(g.ids, g.others(marks)) {
-		for _, c := range marked {
+	for _, id := range slices.Concat(g.ids, g.markedOnly(marks)) {
+		for _, c := range markStyles {
 			if marks[id] != c.mark {
 				continue
 			}
@@ -115,8 +115,8 @@ func DOT(g *Graph, marks map[string]Mark) string {
 	return b.String()
 }
 
-// others returns the sorted ids that are marked but not in the graph.
-func (g *Graph) others(marks map[string]Mark) []string {
+// markedOnly returns the sorted ids that are marked but not in the graph.
+func (g *Graph) markedOnly(marks map[string]Mark) []string {
 	var others []string
 	for id := range marks {
 		if !g.Has(id) {

@@ -37,7 +37,7 @@ const (
 	// own structure.
 	maxArtifactDepth = 1024
 	// maxArtifactValues limits the memory that a small file can demand: "[]," is three bytes in the file but about
-	// sixty in memory, and `{"a":1},` about four hundred. weigh enforces it.
+	// sixty in memory, and `{"a":1},` about four hundred. checkDecodedSize enforces it.
 	maxArtifactValues = 3_000_000
 	// maxArtifactKey is the length of a node id and of an output's key in bytes.
 	maxArtifactKey = 1024

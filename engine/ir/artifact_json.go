@@ -23,7 +23,7 @@ func decodeJSON(data []byte) (model.Value, error) {
 	if loneSurrogate(data) {
 		return nil, model.Errorf(model.IRError, model.ClassUser, "the artifact holds a lone surrogate, which no encoding can carry")
 	}
-	if err := weigh(data); err != nil {
+	if err := checkDecodedSize(data); err != nil {
 		return nil, err
 	}
 	d := jsonReader{tokens: json.NewDecoder(bytes.NewReader(data)), keys: map[string]string{}}

@@ -8,10 +8,10 @@ const (
 	memberWeight  = 2 // each further member, excluding its value
 )
 
-// weigh rejects JSON that nests too deeply or would take too much memory once decoded. data must be valid JSON. It does
+// checkDecodedSize rejects JSON that nests too deeply or would take too much memory once decoded. data must be valid JSON. It does
 // not allocate.
-func weigh(data []byte) error {
-	var w scale
+func checkDecodedSize(data []byte) error {
+	var w sizeEstimator
 	for i := 0; i < len(data); i++ {
 		switch c := data[i]; c {
 		case ' ', '\t', '\r', '\n', ',':
@@ -41,8 +41,8 @@ func weigh(data []byte) error {
 	return nil
 }
 
-// scale sums the weights of values.
-type scale struct {
+// sizeEstimator sums the weights of values.
+type sizeEstimator struct {
 	total   int
 	depth   int
 	tooDeep bool
@@ -50,12 +50,12 @@ type scale struct {
 }
 
 // add adds the weight of a value at the current depth.
-func (s *scale) add(n int) {
+func (s *sizeEstimator) add(n int) {
 	s.total += n
 	s.tooDeep = s.tooDeep || s.depth > maxArtifactDepth
 }
 
-func (s *scale) open() {
+func (s *sizeEstimator) open() {
 	if s.tooDeep {
 		return
 	}
@@ -64,7 +64,7 @@ func (s *scale) open() {
 }
 
 // member accounts for an object member, after its key.
-func (s *scale) member() {
+func (s *sizeEstimator) member() {
 	s.total--
 	n := &s.members[s.depth-1]
 	switch *n++; {

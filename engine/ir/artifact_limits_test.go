@@ -24,10 +24,10 @@ func TestWeighRefusesWithoutAllocation(t *testing.T) {
 	} {
 		t.Run(c.why, func(t *testing.T) {
 			data := []byte(c.text)
-			if err := weigh(data); (err != nil) != c.refused || err != nil && model.KindOf(err) != model.ArtifactError {
+			if err := checkDecodedSize(data); (err != nil) != c.refused || err != nil && model.KindOf(err) != model.ArtifactError {
 				t.Errorf("error %v, want a refusal: %v", err, c.refused)
 			}
-			if n := testing.AllocsPerRun(1, func() { _ = weigh(data) }); n > 16 { // the error
+			if n := testing.AllocsPerRun(1, func() { _ = checkDecodedSize(data) }); n > 16 { // the error
 				t.Errorf("%v allocations", n)
 			}
 		})

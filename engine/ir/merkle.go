@@ -45,7 +45,7 @@ func (e *encoder) merkle(n *Node, hashes map[string]string) error {
 		e.out = append(e.out, '"')
 	}
 	e.out = append(e.out, `],"properties":`...)
-	if err := e.value(n.observed(), 0); err != nil {
+	if err := e.value(n.hashedProperties(), 0); err != nil {
 		return err
 	}
 	e.out = append(e.out, `,"type":`...)
@@ -56,8 +56,8 @@ func (e *encoder) merkle(n *Node, hashes map[string]string) error {
 	return nil
 }
 
-// observed returns the properties that are not in IgnoreChanges.
-func (n *Node) observed() map[string]any {
+// hashedProperties returns the properties that are not in IgnoreChanges.
+func (n *Node) hashedProperties() map[string]any {
 	if len(n.IgnoreChanges) == 0 {
 		return n.Properties
 	}

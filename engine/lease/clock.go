@@ -18,14 +18,14 @@ type Timer interface {
 	Reset(d time.Duration) bool
 }
 
-// machine is the system clock. Its monotonic reading stops while the machine is suspended; its wall clock does not.
-type machine struct{}
+// systemClock is the system clock. Its monotonic reading stops while the machine is suspended; its wall clock does not.
+type systemClock struct{}
 
-func (machine) Now() time.Time { return time.Now() }
+func (systemClock) Now() time.Time { return time.Now() }
 
-func (machine) Wall() time.Time { return time.Now().Round(0) }
+func (systemClock) Wall() time.Time { return time.Now().Round(0) }
 
-func (machine) NewTimer(d time.Duration) Timer { return timer{time.NewTimer(d)} }
+func (systemClock) NewTimer(d time.Duration) Timer { return timer{time.NewTimer(d)} }
 
 type timer struct{ timer *time.Timer }
 

@@ -53,7 +53,7 @@ type Moment struct {
 // MomentOf returns the current time of c, or of the system clock if c is nil.
 func MomentOf(c Clock) Moment {
 	if c == nil {
-		c = machine{}
+		c = systemClock{}
 	}
 	return Moment{Monotonic: c.Now(), Wall: c.Wall()}
 }
@@ -61,7 +61,7 @@ func MomentOf(c Clock) Moment {
 // NewKeeper returns a Keeper for a lock that was requested at asked. Renewals begin with Start.
 func NewKeeper(k Keeping, asked Moment) *Keeper {
 	if k.Clock == nil {
-		k.Clock = machine{}
+		k.Clock = systemClock{}
 	}
 	if k.Delay == nil {
 		k.Delay = func(interval time.Duration) time.Duration { return interval }
@@ -129,8 +129,8 @@ func (k *Keeper) end(why string) (ended bool, err error) {
 	return ended, k.err
 }
 
-// tellRenewal passes the result of a renewal to the sink, ignoring any panic in it (EX-39).
-func (k *Keeper) tellRenewal(err error) {
+// reportRenewal passes the result of a renewal to the sink, ignoring any panic in it (EX-39).
+func (k *Keeper) reportRenewal(err error) {
 	k.mu.Lock()
 	sink := k.sink
 	k.mu.Unlock()
@@ -168,13 +168,13 @@ func (k *Keeper) Start() {
 	go func() {
 		defer close(k.stopped)
 		defer cancel()
-		k.keep(ctx)
+		k.renewLoop(ctx)
 	}()
 }
 
-// keep is the renewal loop. It has at most one renewal in flight, and watches the deadline separately because a request
+// renewLoop is the renewal loop. It has at most one renewal in flight, and watches the deadline separately because a request
 // may hang.
-func (k *Keeper) keep(ctx context.Context) {
+func (k *Keeper) renewLoop(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	results := make(chan error, 1) // never blocks: the next one starts after it is read
 	var onTheWay sync.WaitGroup
@@ -217,7 +217,7 @@ func (k *Keeper) renew(ctx context.Context) error {
 		return nil // do not report the renewal of a lost lock
 	}
 	if err == nil || ctx.Err() == nil {
-		k.tellRenewal(err)
+		k.reportRenewal(err)
 	}
 	return err
 }

@@ -83,7 +83,7 @@ func (l *Stored) owner() string {
 
 // storedClock is the system clock with optional overrides of Now and Wall.
 type storedClock struct {
-	machine
+	systemClock
 	now, wall func() time.Time
 }
 
@@ -91,14 +91,14 @@ func (c storedClock) Now() time.Time {
 	if c.now != nil {
 		return c.now()
 	}
-	return c.machine.Now()
+	return c.systemClock.Now()
 }
 
 func (c storedClock) Wall() time.Time {
 	if c.wall != nil {
 		return c.wall()
 	}
-	return c.machine.Wall()
+	return c.systemClock.Wall()
 }
 
 // NewOwner returns a holder name that is unique per acquisition, not per process: "{host}-{pid}-{12 hex}" (ST-12).

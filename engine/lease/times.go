@@ -27,22 +27,22 @@ func TimesOf(ttl, renew *time.Duration) (Times, error) {
 		t.TTL = *ttl
 	}
 	if t.TTL <= 0 {
-		return Times{}, unfit("lock_ttl is %s and must be positive", t.TTL)
+		return Times{}, invalidTimes("lock_ttl is %s and must be positive", t.TTL)
 	}
 	t.Renew = t.TTL / 3
 	if renew != nil {
 		t.Renew = *renew
 	}
 	if t.Renew <= 0 {
-		return Times{}, unfit("lock_renew_interval is %s and must be positive", t.Renew)
+		return Times{}, invalidTimes("lock_renew_interval is %s and must be positive", t.Renew)
 	}
 	t.Grace = min(maxGrace, t.TTL/3)
 	if t.Renew >= t.TTL-t.Grace {
-		return Times{}, unfit("lock_renew_interval is %s and must be shorter than lock_ttl, %s, less the %s before its end in which nothing is written", t.Renew, t.TTL, t.Grace)
+		return Times{}, invalidTimes("lock_renew_interval is %s and must be shorter than lock_ttl, %s, less the %s before its end in which nothing is written", t.Renew, t.TTL, t.Grace)
 	}
 	return t, nil
 }
 
-func unfit(format string, args ...any) error {
+func invalidTimes(format string, args ...any) error {
 	return model.Errorf(model.LockError, model.ClassUser, format, args...)
 }

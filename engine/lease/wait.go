@@ -15,15 +15,15 @@ type Patient struct {
 	Waiting func(refused error)
 }
 
-// between is the delay between attempts. It balances load on the store against a user's waiting time.
-const between = 500 * time.Millisecond
+// retryInterval is the delay between attempts. It balances load on the store against a user's waiting time.
+const retryInterval = 500 * time.Millisecond
 
 // Acquire implements Locker. On timeout it returns the error of the last attempt; if ctx ends first, an
 // InterruptedRunError.
 func (p *Patient) Acquire(ctx context.Context) (Handle, error) {
 	over := time.NewTimer(p.For)
 	defer over.Stop()
-	again := time.NewTicker(between)
+	again := time.NewTicker(retryInterval)
 	defer again.Stop()
 	for waiting := false; ; waiting = true {
 		handle, err := p.Locker.Acquire(ctx)

@@ -38,7 +38,7 @@ const (
 func (c *Check) Holds(v Value) bool {
 	if c.Kind == CheckRange {
 		n, ok := asNumber(v)
-		return ok && c.within(n)
+		return ok && c.inBounds(n)
 	}
 	s, ok := v.(string)
 	if !ok {
@@ -46,7 +46,7 @@ func (c *Check) Holds(v Value) bool {
 	}
 	switch c.Kind {
 	case CheckLength:
-		return c.within(float64(utf8.RuneCountInString(s)))
+		return c.inBounds(float64(utf8.RuneCountInString(s)))
 	case CheckPattern:
 		return c.Pattern.MatchString(s)
 	case CheckExcludes:
@@ -62,7 +62,7 @@ func (c *Check) Holds(v Value) bool {
 	return false
 }
 
-func (c *Check) within(n float64) bool {
+func (c *Check) inBounds(n float64) bool {
 	return (c.Min == nil || *c.Min <= n) && (c.Max == nil || n <= *c.Max)
 }
 

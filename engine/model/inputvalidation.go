@@ -12,7 +12,7 @@ import (
 // handles (providers.md D15). It skips the fields in exempt and the rules that read them. The error is a ProviderError
 // of ClassUser. It names the field but shows no value or map key, since either may be a secret.
 func (t *ResourceType) CheckInputs(inputs map[string]any, exempt ...string) error {
-	c := conformance{resolved: true}
+	c := inputValidator{resolved: true}
 	c.resource(t, t.Coerce(inputs), exempt)
 	if c.first == nil {
 		return nil
@@ -23,7 +23,7 @@ func (t *ResourceType) CheckInputs(inputs map[string]any, exempt ...string) erro
 // CheckProperties validates the properties of a compiled node, as its constructor did; nil if
 // they are valid. An optional field may be missing: a newer provider may have added it.
 func (t *ResourceType) CheckProperties(properties map[string]any) *Violation {
-	var c conformance
+	var c inputValidator
 	c.resource(t, properties, nil)
 	return c.first
 }
@@ -31,7 +31,7 @@ func (t *ResourceType) CheckProperties(properties map[string]any) *Violation {
 // CheckShapes is like CheckProperties, but also rejects a list or map that contains a handle where another type is
 // declared. CheckInputs would reject it later, whatever the handle resolves to.
 func (t *ResourceType) CheckShapes(properties map[string]any) *Violation {
-	c := conformance{shapes: true}
+	c := inputValidator{shapes: true}
 	c.resource(t, properties, nil)
 	return c.first
 }
@@ -42,8 +42,8 @@ type Violation struct {
 	Text string // "must be an int"
 }
 
-// conformance compares values with their declarations and keeps the first violation.
-type conformance struct {
+// inputValidator compares values with their declarations and keeps the first violation.
+type inputValidator struct {
 	// resolved is set if handles, including secrets, have been replaced by their values.
 	resolved bool
 	// loose is set if the current field contains a handle. Compilation does not coerce such a field, so its scalars may
@@ -54,13 +54,13 @@ type conformance struct {
 	first  *Violation
 }
 
-func (c *conformance) fail(path, format string, args ...any) {
+func (c *inputValidator) fail(path, format string, args ...any) {
 	if c.first == nil {
 		c.first = &Violation{Path: path, Text: fmt.Sprintf(format, args...)}
 	}
 }
 
-func (c *conformance) resource(t *ResourceType, values map[string]any, exempt []string) {
+func (c *inputValidator) resource(t *ResourceType, values map[string]any, exempt []string) {
 	isExempt := func(name string) bool { return slices.Contains(exempt, name) }
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		switch f, value := t.Field(name), values[name]; {
@@ -88,14 +88,14 @@ func (c *conformance) resource(t *ResourceType, values map[string]any, exempt []
 }
 
 // member returns the path of an entry of a map; a resolved key is not shown.
-func (c *conformance) member(path, key string) string {
+func (c *inputValidator) member(path, key string) string {
 	if c.resolved {
 		return path + ".*"
 	}
 	return path + "." + key
 }
 
-func (c *conformance) value(t *FieldType, v any, path string) {
+func (c *inputValidator) value(t *FieldType, v any, path string) {
 	switch {
 	case IsHandle(v):
 	case v == nil:
@@ -121,13 +121,13 @@ func (c *conformance) value(t *FieldType, v any, path string) {
 }
 
 // mismatch records that v does not have the declared shape, unless that is tolerated.
-func (c *conformance) mismatch(v any, path, shape string) {
+func (c *inputValidator) mismatch(v any, path, shape string) {
 	if c.shapes || !c.loose || !HasHandle(v) {
 		c.fail(path, "must be %s", shape)
 	}
 }
 
-func (c *conformance) list(t *FieldType, v any, path string) {
+func (c *inputValidator) list(t *FieldType, v any, path string) {
 	items, ok := v.([]any)
 	if !ok {
 		c.mismatch(v, path, "a list")
@@ -141,7 +141,7 @@ func (c *conformance) list(t *FieldType, v any, path string) {
 	}
 }
 
-func (c *conformance) mapping(t *FieldType, v any, path string) {
+func (c *inputValidator) mapping(t *FieldType, v any, path string) {
 	members, ok := v.(map[string]any)
 	if !ok {
 		c.mismatch(v, path, "a map")
@@ -155,7 +155,7 @@ func (c *conformance) mapping(t *FieldType, v any, path string) {
 	}
 }
 
-func (c *conformance) nested(t *FieldType, v any, path string) {
+func (c *inputValidator) nested(t *FieldType, v any, path string) {
 	members, ok := v.(map[string]any)
 	if !ok {
 		c.mismatch(v, path, "a map")
@@ -186,7 +186,7 @@ func (c *conformance) nested(t *FieldType, v any, path string) {
 	}
 }
 
-func (c *conformance) union(t *FieldType, v any, path string) {
+func (c *inputValidator) union(t *FieldType, v any, path string) {
 	if a := t.alternative(v); a != nil {
 		c.value(a, v, path)
 		return
@@ -194,8 +194,8 @@ func (c *conformance) union(t *FieldType, v any, path string) {
 	c.mismatch(v, path, t.Describe())
 }
 
-func (c *conformance) scalar(t *FieldType, v any, path string) {
-	if !fits(t.Kind, v) {
+func (c *inputValidator) scalar(t *FieldType, v any, path string) {
+	if !hasKind(t.Kind, v) {
 		if !c.loose || !canonicalScalar(v) {
 			c.mismatch(v, path, t.Describe())
 		}
@@ -211,7 +211,7 @@ func (c *conformance) scalar(t *FieldType, v any, path string) {
 	}
 }
 
-func fits(kind TypeKind, v any) bool {
+func hasKind(kind TypeKind, v any) bool {
 	switch v.(type) {
 	case string:
 		return kind == KindString
@@ -226,7 +226,7 @@ func fits(kind TypeKind, v any) bool {
 }
 
 // rule is evaluated only while nothing else is wrong.
-func (c *conformance) rule(r *Rule, fields map[string]any, path string) {
+func (c *inputValidator) rule(r *Rule, fields map[string]any, path string) {
 	if c.first == nil && !r.Holds(fields) {
 		c.fail(path+strings.Join(r.Fields, ", "), "must %s", r.Must)
 	}

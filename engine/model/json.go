@@ -121,11 +121,11 @@ func DecodeJSON(data []byte) (Value, error) {
 	if v, ok := readJSON(data); ok {
 		return v, nil
 	}
-	return decodeAny(data)
+	return decodeSlow(data)
 }
 
-// decodeAny is the slow path of DecodeJSON. It uses encoding/json, which handles every document and reports errors.
-func decodeAny(data []byte) (Value, error) {
+// decodeSlow is the slow path of DecodeJSON. It uses encoding/json, which handles every document and reports errors.
+func decodeSlow(data []byte) (Value, error) {
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.UseNumber()
 	var v any

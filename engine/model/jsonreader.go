@@ -11,7 +11,7 @@ import (
 // thousands of state rows. If ok is true, v is the value that the slow path would return. If ok is false, the document
 // may still be valid and the caller must fall back.
 func readJSON(data []byte) (v Value, ok bool) {
-	r := reader{data: data}
+	r := jsonReader{data: data}
 	if v, ok = r.value(0); !ok {
 		return nil, false
 	}
@@ -19,15 +19,15 @@ func readJSON(data []byte) (v Value, ok bool) {
 	return v, r.at == len(data)
 }
 
-// maxRead is the nesting depth beyond which readJSON defers to encoding/json.
-const maxRead = 100
+// maxFastDepth is the nesting depth beyond which readJSON defers to encoding/json.
+const maxFastDepth = 100
 
-type reader struct {
+type jsonReader struct {
 	data []byte
 	at   int
 }
 
-func (r *reader) space() {
+func (r *jsonReader) space() {
 	for r.at < len(r.data) {
 		switch r.data[r.at] {
 		case ' ', '\t', '\n', '\r':
@@ -39,7 +39,7 @@ func (r *reader) space() {
 }
 
 // next skips white space and returns the next byte without consuming it, or 0 at the end.
-func (r *reader) next() byte {
+func (r *jsonReader) next() byte {
 	r.space()
 	if r.at == len(r.data) {
 		return 0
@@ -47,8 +47,8 @@ func (r *reader) next() byte {
 	return r.data[r.at]
 }
 
-func (r *reader) value(depth int) (Value, bool) {
-	if depth > maxRead {
+func (r *jsonReader) value(depth int) (Value, bool) {
+	if depth > maxFastDepth {
 		return nil, false
 	}
 	switch c := r.next(); c {
@@ -69,7 +69,7 @@ func (r *reader) value(depth int) (Value, bool) {
 	}
 }
 
-func (r *reader) word(w string) bool {
+func (r *jsonReader) word(w string) bool {
 	if !bytes.HasPrefix(r.data[r.at:], []byte(w)) {
 		return false
 	}
@@ -78,7 +78,7 @@ func (r *reader) word(w string) bool {
 }
 
 // object reads an object. The last of duplicate keys wins.
-func (r *reader) object(depth int) (Value, bool) {
+func (r *jsonReader) object(depth int) (Value, bool) {
 	out := map[string]any{}
 	r.at++
 	if r.next() == '}' {
@@ -109,7 +109,7 @@ func (r *reader) object(depth int) (Value, bool) {
 	}
 }
 
-func (r *reader) list(depth int) (Value, bool) {
+func (r *jsonReader) list(depth int) (Value, bool) {
 	out := []any{}
 	r.at++
 	if r.next() == ']' {
@@ -135,7 +135,7 @@ func (r *reader) list(depth int) (Value, bool) {
 }
 
 // text reads a string, starting at its opening quote.
-func (r *reader) text() (string, bool) {
+func (r *jsonReader) text() (string, bool) {
 	begin := r.at + 1
 	literal := true // only ASCII without escapes so far
 	for i := begin; i < len(r.data); i++ {
@@ -162,7 +162,7 @@ func (r *reader) text() (string, bool) {
 }
 
 // number reads a number as defined by RFC 8259.
-func (r *reader) number() (Value, bool) {
+func (r *jsonReader) number() (Value, bool) {
 	begin := r.at
 	r.skip('-', '-')
 	if first := r.at; r.digits() == 0 || r.data[first] == '0' && r.at > first+1 {
@@ -192,7 +192,7 @@ func (r *reader) number() (Value, bool) {
 }
 
 // skip passes over one of two bytes, if it is there.
-func (r *reader) skip(one, other byte) bool {
+func (r *jsonReader) skip(one, other byte) bool {
 	if r.at == len(r.data) || r.data[r.at] != one && r.data[r.at] != other {
 		return false
 	}
@@ -201,7 +201,7 @@ func (r *reader) skip(one, other byte) bool {
 }
 
 // digits passes over digits and counts them.
-func (r *reader) digits() int {
+func (r *jsonReader) digits() int {
 	begin := r.at
 	for r.at < len(r.data) && '0' <= r.data[r.at] && r.data[r.at] <= '9' {
 		r.at++

@@ -14,7 +14,7 @@ func asSlow(t *testing.T, data []byte) (read bool) {
 	if !ok {
 		return false
 	}
-	slow, err := decodeAny(data)
+	slow, err := decodeSlow(data)
 	if err != nil {
 		t.Fatalf("%.200q was read, and is refused: %v", data, err)
 	}
@@ -36,8 +36,8 @@ func TestReadJSON(t *testing.T) {
 		`01`: false, `-`: false, `1.`: false, `.5`: false, `1e`: false, `+1`: false, `nul`: false, `tru`: false, `NaN`: false, `1 2`: false,
 		`"`: false, `"\`: false, `"\x"`: false, `"\u12"`: false, "\"\n\"": false, "\"\x00\"": false, `'a'`: false,
 		`9223372036854775808`: false, `1e999`: false, "\u00a0[]": false, "\ufeff[]": false,
-		strings.Repeat("[", maxRead+1) + strings.Repeat("]", maxRead+1): true,
-		strings.Repeat("[", maxRead+2) + strings.Repeat("]", maxRead+2): false,
+		strings.Repeat("[", maxFastDepth+1) + strings.Repeat("]", maxFastDepth+1): true,
+		strings.Repeat("[", maxFastDepth+2) + strings.Repeat("]", maxFastDepth+2): false,
 	} {
 		if asSlow(t, []byte(text)) != plain {
 			t.Errorf("%.200q: read %t; want %t", text, !plain, plain)

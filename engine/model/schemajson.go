@@ -60,18 +60,18 @@ func decodeStrictly(data []byte, into any) error {
 	return d.Decode(into)
 }
 
-// exact points at a Value in a declaration and keeps 1 and 1.0 apart, which encoding/json does
+// exactValue points at a Value in a declaration and keeps 1 and 1.0 apart, which encoding/json does
 // not. Each declaration that holds a Value has a wire method that puts an exact in its place.
-type exact[T any] struct{ value *T }
+type exactValue[T any] struct{ value *T }
 
-func (e exact[T]) IsZero() bool {
+func (e exactValue[T]) IsZero() bool {
 	m, isMap := any(*e.value).(map[string]any)
 	return any(*e.value) == nil || isMap && m == nil
 }
 
-func (e exact[T]) MarshalJSON() ([]byte, error) { return EncodeJSON(*e.value) }
+func (e exactValue[T]) MarshalJSON() ([]byte, error) { return EncodeJSON(*e.value) }
 
-func (e *exact[T]) UnmarshalJSON(data []byte) error {
+func (e *exactValue[T]) UnmarshalJSON(data []byte) error {
 	v, err := DecodeJSON(data)
 	if err != nil || v == nil {
 		return err
@@ -87,8 +87,8 @@ func (f *Field) wire() any {
 	type plain Field
 	return &struct {
 		*plain
-		Default exact[Value] `json:"default,omitzero"`
-	}{(*plain)(f), exact[Value]{&f.Default}}
+		Default exactValue[Value] `json:"default,omitzero"`
+	}{(*plain)(f), exactValue[Value]{&f.Default}}
 }
 
 // MarshalJSON implements json.Marshaler.
@@ -101,8 +101,8 @@ func (c *Constant) wire() any {
 	type plain Constant
 	return &struct {
 		*plain
-		Value exact[Value] `json:"value,omitzero"`
-	}{(*plain)(c), exact[Value]{&c.Value}}
+		Value exactValue[Value] `json:"value,omitzero"`
+	}{(*plain)(c), exactValue[Value]{&c.Value}}
 }
 
 // MarshalJSON implements json.Marshaler.
@@ -115,8 +115,8 @@ func (c *Condition) wire() any {
 	type plain Condition
 	return &struct {
 		*plain
-		Value exact[Value] `json:"value,omitzero"`
-	}{(*plain)(c), exact[Value]{&c.Value}}
+		Value exactValue[Value] `json:"value,omitzero"`
+	}{(*plain)(c), exactValue[Value]{&c.Value}}
 }
 
 // MarshalJSON implements json.Marshaler.
@@ -129,8 +129,8 @@ func (b *PolicyBinding) wire() any {
 	type plain PolicyBinding
 	return &struct {
 		*plain
-		Params exact[map[string]any] `json:"params,omitzero"`
-	}{(*plain)(b), exact[map[string]any]{&b.Params}}
+		Params exactValue[map[string]any] `json:"params,omitzero"`
+	}{(*plain)(b), exactValue[map[string]any]{&b.Params}}
 }
 
 // MarshalJSON implements json.Marshaler.

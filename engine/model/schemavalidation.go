@@ -162,7 +162,7 @@ var (
 // value requires that a value in the schema has its type, unless the type itself is invalid.
 func (v *schemaValidator) value(at, what string, t *FieldType, value Value) {
 	if v.require(!HasHandle(value), at, "%s holds a handle", what) {
-		var c conformance
+		var c inputValidator
 		if c.value(t, value, what); c.first != nil {
 			v.require(false, at, "%s %s", c.first.Path, c.first.Text)
 		}
@@ -211,7 +211,7 @@ func (v *schemaValidator) check(at string, c *Check, of TypeKind) {
 	complete := true
 	switch c.Kind {
 	case CheckRange, CheckLength:
-		complete = (c.Min != nil || c.Max != nil) && (c.Min == nil || c.within(*c.Min))
+		complete = (c.Min != nil || c.Max != nil) && (c.Min == nil || c.inBounds(*c.Min))
 	case CheckPattern:
 		complete = c.Pattern != nil
 	case CheckExcludes, CheckSuffix:
@@ -244,7 +244,7 @@ func (v *schemaValidator) condition(at string, c *Condition, r *Rule, fields []F
 		kindOf(c.Field)
 	case CondEquals:
 		kind := kindOf(c.Field)
-		valid = kind != KindFloat && fits(kind, c.Value)
+		valid = kind != KindFloat && hasKind(kind, c.Value)
 	case CondAtMost:
 		valid = isNumeric(kindOf(c.Field)) && isNumeric(kindOf(c.Other))
 	case CondPasses:

@@ -5,7 +5,7 @@ package model
 
 // HoldsSecret reports whether there is a secret handle in v, at any depth.
 func HoldsSecret(v Value) bool {
-	return holds(v, func(v Value) bool {
+	return containsMarker(v, func(v Value) bool {
 		_, ok := AsSecretRef(v)
 		return ok
 	})
@@ -22,9 +22,9 @@ func IsSealed(v Value) bool {
 }
 
 // HoldsSealed reports whether there is a sealed value in v, at any depth.
-func HoldsSealed(v Value) bool { return holds(v, IsSealed) }
+func HoldsSealed(v Value) bool { return containsMarker(v, IsSealed) }
 
-func holds(v Value, marker func(Value) bool) bool {
+func containsMarker(v Value, marker func(Value) bool) bool {
 	if _, text := v.(string); text {
 		return false // fast path for the most common type
 	}

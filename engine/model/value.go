@@ -32,7 +32,7 @@ func (r Reference) Marker() map[string]any {
 // AsReference reports whether v is a reference marker. A "$ref" text without "#"
 // is data, not a reference (ST-2).
 func AsReference(v Value) (Reference, bool) {
-	text, ok := single(v, KeyRef).(string)
+	text, ok := markerBody(v, KeyRef).(string)
 	if !ok {
 		return Reference{}, false
 	}
@@ -62,7 +62,7 @@ func (t Transform) Marker() map[string]any {
 
 // AsTransform reports whether v is a combinator marker.
 func AsTransform(v Value) (Transform, bool) {
-	body, ok := single(v, KeyTransform).(map[string]any)
+	body, ok := markerBody(v, KeyTransform).(map[string]any)
 	if !ok {
 		return Transform{}, false
 	}
@@ -88,7 +88,7 @@ func (s SecretRef) Marker() map[string]any {
 
 // AsSecretRef reports whether v is a secret marker.
 func AsSecretRef(v Value) (SecretRef, bool) {
-	body, ok := single(v, KeySecretRef).(map[string]any)
+	body, ok := markerBody(v, KeySecretRef).(map[string]any)
 	if !ok {
 		return SecretRef{}, false
 	}
@@ -100,14 +100,14 @@ func AsSecretRef(v Value) (SecretRef, bool) {
 // AsStackOutput reports whether v is a handle on a committed output; key is
 // "{stack}:{name}".
 func AsStackOutput(v Value) (key string, ok bool) {
-	key, ok = single(v, KeyStackOutput).(string)
+	key, ok = markerBody(v, KeyStackOutput).(string)
 	return key, ok
 }
 
 // StackOutputMarker returns the symbolic form of a handle on a committed output.
 func StackOutputMarker(key string) map[string]any { return map[string]any{KeyStackOutput: key} }
 
-func single(v Value, key string) any {
+func markerBody(v Value, key string) any {
 	m, ok := v.(map[string]any)
 	if !ok || len(m) != 1 {
 		return nil

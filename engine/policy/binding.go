@@ -10,8 +10,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// demand is the state of one binding or rule while a plan is evaluated.
-type demand struct {
+// boundPolicy is the state of one binding or rule while a plan is evaluated.
+type boundPolicy struct {
 	name, level, digest string
 	at                  model.Place // of the enforce(); zero when unknown
 	applies             func(c *Change) bool
@@ -20,30 +20,30 @@ type demand struct {
 	violated            bool
 }
 
-func ofBinding(b ir.PolicyBinding) (*demand, error) {
+func fromBinding(b ir.PolicyBinding) (*boundPolicy, error) {
 	digest, err := b.Digest()
 	if err != nil {
 		return nil, model.Errorf(model.PolicyConfigError, model.ClassUser, "policy '%s': its parameters cannot be stored: %w", shown(b.Name), err)
 	}
-	return &demand{
+	return &boundPolicy{
 		name: b.Name, level: b.Level, digest: digest, at: b.At,
 		applies: func(c *Change) bool { return b.Types == nil || slices.Contains(b.Types, c.Type) },
 		bind:    func() (Check, error) { return bind(b.Name, b.Level, b.Params) },
 	}, nil
 }
 
-// ofType returns the policies that the change's resource type binds, cached in types.
-func ofType(types map[string][]*demand, c *Change) ([]*demand, error) {
+// fromType returns the policies that the change's resource type binds, cached in types.
+func fromType(types map[string][]*boundPolicy, c *Change) ([]*boundPolicy, error) {
 	if c.Schema == nil || len(c.Schema.Policies) == 0 {
 		return nil, nil
 	}
 	if own, ok := types[c.Type]; ok {
 		return own, nil
 	}
-	own := make([]*demand, len(c.Schema.Policies))
+	own := make([]*boundPolicy, len(c.Schema.Policies))
 	for i, b := range c.Schema.Policies {
 		var err error
-		if own[i], err = ofBinding(ir.PolicyBinding{Name: b.Name, Level: b.Level, Types: []string{c.Type}, Params: b.Params}); err != nil {
+		if own[i], err = fromBinding(ir.PolicyBinding{Name: b.Name, Level: b.Level, Types: []string{c.Type}, Params: b.Params}); err != nil {
 			return nil, err
 		}
 	}
@@ -51,15 +51,15 @@ func ofType(types map[string][]*demand, c *Change) ([]*demand, error) {
 	return own, nil
 }
 
-func ofRule(r *Rule) *demand {
-	return &demand{
+func fromRule(r *Rule) *boundPolicy {
+	return &boundPolicy{
 		name: r.Name, level: r.Level, digest: r.digest,
 		applies: r.applies,
 		bind:    func() (Check, error) { return r.Policy(r.Name, r.Params) },
 	}
 }
 
-func (d *demand) judge(ctx context.Context, c *Change, found *violations) error {
+func (d *boundPolicy) judge(ctx context.Context, c *Change, found *violations) error {
 	if !d.applies(c) {
 		return nil
 	}
@@ -82,7 +82,7 @@ func (d *demand) judge(ctx context.Context, c *Change, found *violations) error 
 }
 
 // located gives err the position of the binding, unless it has one.
-func (d *demand) located(err error) error {
+func (d *boundPolicy) located(err error) error {
 	e, ok := errors.AsType[*model.Error](err)
 	if !ok || e.Line > 0 {
 		return err

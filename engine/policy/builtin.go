@@ -82,7 +82,7 @@ func requireSecretRefs(string, map[string]any) (Check, error) {
 		var fields []string
 		for i := range c.Schema.Fields {
 			f := &c.Schema.Fields[i]
-			if f.Sensitive && f.Mutability != model.Computed && writtenOut(c.Desired[f.Name]) {
+			if f.Sensitive && f.Mutability != model.Computed && hasLiteralText(c.Desired[f.Name]) {
 				fields = append(fields, f.Name)
 			}
 		}
@@ -94,8 +94,8 @@ func requireSecretRefs(string, map[string]any) (Check, error) {
 	}, nil
 }
 
-// writtenOut reports whether v contains a non-empty string outside any handle.
-func writtenOut(v any) bool {
+// hasLiteralText reports whether v contains a non-empty string outside any handle.
+func hasLiteralText(v any) bool {
 	found := false
 	model.Walk(v, func(v model.Value) bool {
 		text, ok := v.(string)

@@ -99,15 +99,15 @@ func (l *linter) lintTypes(b *ir.PolicyBinding) {
 			return
 		}
 		if !l.known[name] {
-			l.warn(b, l.typeMeant(name), "the policy '%s' is bound to the type '%s', which no provider has, so that it judges none of that type",
+			l.warn(b, l.suggestType(name), "the policy '%s' is bound to the type '%s', which no provider has, so that it judges none of that type",
 				shown(b.Name), shown(name))
 		}
 	}
 }
 
-// typeMeant returns a hint for an unknown type name. It tries full type names first, then class names without the
+// suggestType returns a hint for an unknown type name. It tries full type names first, then class names without the
 // provider.
-func (l *linter) typeMeant(name string) string {
+func (l *linter) suggestType(name string) string {
 	if hint := model.DidYouMean(name, l.types); hint != "" {
 		return hint
 	}

@@ -83,27 +83,27 @@ func (s *Set) Judge(ctx context.Context, changes []Change, bindings []ir.PolicyB
 	if len(bindings) > maxBindings {
 		return Verdict{}, model.Errorf(model.PolicyConfigError, model.ClassUser, "the config enforces %d policies, and at most %d are taken; bind one to several types", len(bindings), maxBindings)
 	}
-	config := make([]*demand, len(bindings))
+	config := make([]*boundPolicy, len(bindings))
 	for i, b := range bindings {
-		d, err := ofBinding(b)
+		d, err := fromBinding(b)
 		if err != nil {
 			return Verdict{}, err
 		}
 		config[i] = d
 	}
-	rules := make([]*demand, len(s.rules))
+	rules := make([]*boundPolicy, len(s.rules))
 	for i := range s.rules {
-		rules[i] = ofRule(&s.rules[i])
+		rules[i] = fromRule(&s.rules[i])
 	}
-	types := map[string][]*demand{}
+	types := map[string][]*boundPolicy{}
 	var found violations
 	for i := range changes {
 		c := &changes[i]
-		own, err := ofType(types, c)
+		own, err := fromType(types, c)
 		if err != nil {
 			return Verdict{}, err
 		}
-		for _, group := range [][]*demand{config, own, rules} {
+		for _, group := range [][]*boundPolicy{config, own, rules} {
 			for _, d := range group {
 				if err := d.judge(ctx, c, &found); err != nil {
 					return Verdict{}, err
@@ -118,7 +118,7 @@ func (s *Set) Judge(ctx context.Context, changes []Change, bindings []ir.PolicyB
 	return Verdict{Violations: found.list(), Results: results(append(demands, rules...))}, nil
 }
 
-func results(demands []*demand) []Result {
+func results(demands []*boundPolicy) []Result {
 	out := make([]Result, len(demands))
 	for i, d := range demands {
 		out[i] = Result{Name: d.name, Digest: d.digest, Violated: d.violated}

@@ -45,7 +45,7 @@ func readFile(what, path string, limit int64) ([]byte, fs.FileMode, error) {
 // open opens path for reading, and returns errDangling for a dangling symlink. It retries if the file was created
 // concurrently.
 func open(path string) (*os.File, error) {
-	f, err := os.OpenFile(path, os.O_RDONLY|withoutWaiting, 0)
+	f, err := os.OpenFile(path, os.O_RDONLY|openNonblock, 0)
 	if !errors.Is(err, fs.ErrNotExist) {
 		return f, err
 	}
@@ -56,7 +56,7 @@ func open(path string) (*os.File, error) {
 	case info.Mode()&fs.ModeSymlink != 0:
 		return nil, errDangling
 	}
-	return os.OpenFile(path, os.O_RDONLY|withoutWaiting, 0)
+	return os.OpenFile(path, os.O_RDONLY|openNonblock, 0)
 }
 
 var (
@@ -77,7 +77,7 @@ func regular(info fs.FileInfo) error {
 // writeFile writes data to path atomically. It syncs a temporary file next to path and calls publish (rename or link)
 // to give it its final name.
 func writeFile(what, path string, data []byte, publish func(from, to string) error) error {
-	dir, prefix := beside(path)
+	dir, prefix := tempPrefix(path)
 	f, err := os.CreateTemp(dir, prefix+"*")
 	if err != nil {
 		return fileError("write", what, path, err)
@@ -119,7 +119,7 @@ func syncFolder(dir string) error {
 // removeLeftovers deletes the temporary files of killed writers of path. The caller must ensure that no writer is
 // active.
 func removeLeftovers(path string) {
-	dir, prefix := beside(path)
+	dir, prefix := tempPrefix(path)
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return // the following write reports the problem
@@ -131,8 +131,8 @@ func removeLeftovers(path string) {
 	}
 }
 
-// beside returns the directory and name prefix of path's temporary files.
-func beside(path string) (dir, prefix string) {
+// tempPrefix returns the directory and name prefix of path's temporary files.
+func tempPrefix(path string) (dir, prefix string) {
 	return filepath.Dir(path), "." + filepath.Base(path) + ".tmp-"
 }
 

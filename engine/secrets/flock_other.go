@@ -7,8 +7,8 @@ import (
 	"errors"
 )
 
-// withoutWaiting is zero on systems where opening a file never blocks.
-const withoutWaiting = 0
+// openNonblock is zero on systems where opening a file never blocks.
+const openNonblock = 0
 
 // lockFile always fails on these systems. Without a lock that is released when its process dies, two writers could
 // overwrite each other's secrets.

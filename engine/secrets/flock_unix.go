@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// withoutWaiting keeps open from blocking on a FIFO, so that it can be rejected.
-const withoutWaiting = syscall.O_NONBLOCK
+// openNonblock keeps open from blocking on a FIFO, so that it can be rejected.
+const openNonblock = syscall.O_NONBLOCK
 
 // Backoff bounds for polling a held lock.
 const (
@@ -23,7 +23,7 @@ const (
 // object in errors. The system releases the lock if the process dies. Removing the lock file can admit two holders, so
 // the secret store never removes it.
 func lockFile(ctx context.Context, what, path string) (release func(), err error) {
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|syscall.O_NOFOLLOW|withoutWaiting, ownerOnly)
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|syscall.O_NOFOLLOW|openNonblock, ownerOnly)
 	if err != nil {
 		return nil, fileError("lock", what+" with", path, err)
 	}

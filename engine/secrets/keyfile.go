@@ -101,7 +101,7 @@ func (k *Keyfile) Delete(ctx context.Context, name string) (bool, error) {
 // change calls edit under the store's lock and saves the result if edit returns true. A legacy file is rewritten in the
 // current format (ST-23).
 func (k *Keyfile) change(ctx context.Context, edit func(values map[string]Text) bool) error {
-	path, err := followed(k.Path)
+	path, err := resolveSymlink(k.Path)
 	if err != nil {
 		return err
 	}
@@ -172,8 +172,8 @@ func (v *keyfileView) Resolve(_ context.Context, name string) (Text, error) {
 	return v.find(values, name)
 }
 
-// followed resolves path if it is a symlink, so that a write replaces the target and keeps the link.
-func followed(path string) (string, error) {
+// resolveSymlink resolves path if it is a symlink, so that a write replaces the target and keeps the link.
+func resolveSymlink(path string) (string, error) {
 	info, err := os.Lstat(path)
 	if err != nil || info.Mode()&fs.ModeSymlink == 0 {
 		return path, nil //nolint:nilerr // what cannot be looked at cannot be read either, which says why

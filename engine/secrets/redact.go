@@ -55,7 +55,7 @@ func (r *redactor) value(v any, depth int) (any, bool) {
 }
 
 func (r *redactor) object(m map[string]any, depth int) (any, bool) {
-	if marked(func(key string) bool { _, ok := m[key]; return ok }) {
+	if hasSecretMarker(func(key string) bool { _, ok := m[key]; return ok }) {
 		return Redacted, true
 	}
 	var out map[string]any
@@ -96,7 +96,7 @@ func (r *redactor) list(items []any, depth int) (any, bool) {
 	return out, true
 }
 
-func marked(has func(key string) bool) bool {
+func hasSecretMarker(has func(key string) bool) bool {
 	return has(model.KeySecretRef) || has(model.KeySealed)
 }
 
@@ -184,5 +184,5 @@ func isMarker(key reflect.Value) bool {
 	if key.Kind() == reflect.Interface {
 		key = key.Elem()
 	}
-	return key.Kind() == reflect.String && marked(func(marker string) bool { return marker == key.String() })
+	return key.Kind() == reflect.String && hasSecretMarker(func(marker string) bool { return marker == key.String() })
 }

@@ -126,7 +126,7 @@ func TestAdopt(t *testing.T) {
 		s := goldenSession(t)
 		adopted, err := s.Adopt([]any{map[string]any{model.KeySealed: tc.sealed}, "open"}, "uid-7", "f")
 		must(t, err)
-		if text := adopted.([]any)[0].(map[string]any)[model.KeySealed].(string); !strings.HasPrefix(text, thirdPrefix+goldenKeyID) {
+		if text := adopted.([]any)[0].(map[string]any)[model.KeySealed].(string); !strings.HasPrefix(text, v3Prefix+goldenKeyID) {
 			t.Errorf("%s: sealed as %q", tc.why, text)
 		}
 		got, err := s.Unseal(adopted, "uid-7", "f")

@@ -13,32 +13,32 @@ import (
 // Format prefixes of a sealed value. This release writes v3 and also reads v2, written by release 0.4. A value without
 // a prefix is from release 0.3 and is read only on import (SC-8, SC-11).
 const (
-	secondPrefix = "v2:"
-	secondScheme = "atlantide/sealed/v2"
-	thirdPrefix  = "v3:"
-	thirdScheme  = "atlantide/sealed/v3"
+	v2Prefix = "v2:"
+	v2Scheme = "atlantide/sealed/v2"
+	v3Prefix = "v3:"
+	v3Scheme = "atlantide/sealed/v3"
 )
 
 // maxSealed bounds a value at rest, in bytes.
 const maxSealed = 16 << 20
 
-// place is the location that a sealed value is bound to. It cannot be opened anywhere else.
-type place struct {
+// location is the location that a sealed value is bound to. It cannot be opened anywhere else.
+type location struct {
 	partition string
 	owner     string // the uid of a row, or the key of a committed output
 	field     string // "" for a committed output
 }
 
-func (p place) String() string {
+func (p location) String() string {
 	if p.field == "" {
 		return "the output '" + sourcetree.Shown(p.owner) + "'"
 	}
 	return "the field '" + sourcetree.Shown(p.field) + "' of " + sourcetree.Shown(p.owner)
 }
 
-// additional returns the AEAD associated data. The parts may not contain NUL, so it is unique per location.
-func (p place) additional() (string, error) {
-	parts := []string{thirdScheme, p.partition, p.owner, p.field}
+// associatedData returns the AEAD associated data. The parts may not contain NUL, so it is unique per location.
+func (p location) associatedData() (string, error) {
+	parts := []string{v3Scheme, p.partition, p.owner, p.field}
 	for _, part := range parts {
 		if strings.ContainsRune(part, 0) {
 			return "", userErrorf("%s cannot be sealed: a name in it holds a NUL; rename it", p)
@@ -49,8 +49,8 @@ func (p place) additional() (string, error) {
 
 // seal encrypts any value. The encoding distinguishes integers from floats, so that unsealing restores the value
 // exactly.
-func (r *Keyring) seal(v model.Value, at place, random io.Reader) (model.Value, error) {
-	additional, err := at.additional()
+func (r *Keyring) seal(v model.Value, at location, random io.Reader) (model.Value, error) {
+	additional, err := at.associatedData()
 	if err != nil {
 		return nil, err
 	}
@@ -66,22 +66,22 @@ func (r *Keyring) seal(v model.Value, at place, random io.Reader) (model.Value, 
 	if err != nil {
 		return nil, err
 	}
-	return map[string]any{model.KeySealed: thirdPrefix + key.id + ":" + base64.StdEncoding.EncodeToString(sealed)}, nil
+	return map[string]any{model.KeySealed: v3Prefix + key.id + ":" + base64.StdEncoding.EncodeToString(sealed)}, nil
 }
 
 // opener opens sealed values of one place.
 type opener struct {
 	ring     func() (*Keyring, error) // called only if a sealed value is found
-	at       place
+	at       location
 	imported bool // from a snapshot of release 0.3
 }
 
 // open returns v with every sealed value in it, at any depth, decrypted.
-func (o opener) open(v model.Value) (model.Value, error) { return replaced(v, o.unseal) }
+func (o opener) open(v model.Value) (model.Value, error) { return mapSealed(v, o.unseal) }
 
 // reseal returns v with every sealed value in it decrypted and passed through seal.
 func (o opener) reseal(v model.Value, seal func(plain model.Value) (model.Value, error)) (model.Value, error) {
-	return replaced(v, func(sealed any) (model.Value, error) {
+	return mapSealed(v, func(sealed any) (model.Value, error) {
 		plain, err := o.unseal(sealed)
 		if err != nil {
 			return nil, err
@@ -90,14 +90,14 @@ func (o opener) reseal(v model.Value, seal func(plain model.Value) (model.Value,
 	})
 }
 
-// replaced returns a copy of v with f applied to every sealed value, at any depth.
-func replaced(v model.Value, f func(sealed any) (model.Value, error)) (model.Value, error) {
+// mapSealed returns a copy of v with f applied to every sealed value, at any depth.
+func mapSealed(v model.Value, f func(sealed any) (model.Value, error)) (model.Value, error) {
 	switch v := v.(type) {
 	case []any:
 		out := make([]any, len(v))
 		for i, item := range v {
 			var err error
-			if out[i], err = replaced(item, f); err != nil {
+			if out[i], err = mapSealed(item, f); err != nil {
 				return nil, err
 			}
 		}
@@ -109,7 +109,7 @@ func replaced(v model.Value, f func(sealed any) (model.Value, error)) (model.Val
 		out := make(map[string]any, len(v))
 		for key, item := range v {
 			var err error
-			if out[key], err = replaced(item, f); err != nil {
+			if out[key], err = mapSealed(item, f); err != nil {
 				return nil, err
 			}
 		}
@@ -127,11 +127,11 @@ func (o opener) unseal(sealed any) (model.Value, error) {
 	if err != nil {
 		return nil, err
 	}
-	if body, ok := strings.CutPrefix(text, thirdPrefix); ok {
-		return o.unsealThird(ring, body)
+	if body, ok := strings.CutPrefix(text, v3Prefix); ok {
+		return o.unsealV3(ring, body)
 	}
-	body, second := strings.CutPrefix(text, secondPrefix)
-	additional := secondScheme
+	body, second := strings.CutPrefix(text, v2Prefix)
+	additional := v2Scheme
 	switch {
 	case second:
 	case o.imported:
@@ -150,8 +150,8 @@ func (o opener) unseal(sealed any) (model.Value, error) {
 	return string(plain), nil
 }
 
-// unsealThird reads "{key id}:{base64}".
-func (o opener) unsealThird(ring *Keyring, body string) (model.Value, error) {
+// unsealV3 reads "{key id}:{base64}".
+func (o opener) unsealV3(ring *Keyring, body string) (model.Value, error) {
 	id, body, ok := strings.Cut(body, ":")
 	data, decoded := decodeSealed(body)
 	if !ok || !decoded || len(id) != keyIDLength {
@@ -161,7 +161,7 @@ func (o opener) unsealThird(ring *Keyring, body string) (model.Value, error) {
 	if !ok {
 		return nil, userErrorf("the value of %s was sealed with another key, %s, than the ones of %s; provide that key", o.at, sourcetree.Shown(id), ring.origin)
 	}
-	additional, err := o.at.additional()
+	additional, err := o.at.associatedData()
 	if err != nil {
 		return nil, err
 	}

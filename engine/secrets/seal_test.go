@@ -90,8 +90,8 @@ func TestUnsealRefuses(t *testing.T) {
 		must(t, err)
 		return prefix + base64.StdEncoding.EncodeToString(data)
 	}
-	const additional = thirdScheme + "\x00part-1\x00uid-1\x00password"
-	third := thirdPrefix + goldenKeyID + ":"
+	const additional = v3Scheme + "\x00part-1\x00uid-1\x00password"
+	third := v3Prefix + goldenKeyID + ":"
 	for _, tc := range []struct {
 		why    string
 		sealed any
@@ -104,13 +104,13 @@ func TestUnsealRefuses(t *testing.T) {
 		{"T-214c a secret store as a seal", text(third, storeScheme, `"x"`), "does not open"},
 		{"a secret store as one of 0.4", text("v2:", storeScheme, "x"), "does not open"},
 		{"of release 0.3, as one of 0.4", "v2:" + goldenSealed03, "does not open"},
-		{"SC-11 of another field", text(third, thirdScheme+"\x00part-1\x00uid-1\x00other", `"x"`), "does not open"},
-		{"SC-11 of another row", text(third, thirdScheme+"\x00part-1\x00uid-2\x00password", `"x"`), "does not open"},
-		{"SC-11 of another partition", text(third, thirdScheme+"\x00part-2\x00uid-1\x00password", `"x"`), "does not open"},
-		{"of an output with such a name", text(third, thirdScheme+"\x00part-1\x00password\x00", `"x"`), "does not open"},
+		{"SC-11 of another field", text(third, v3Scheme+"\x00part-1\x00uid-1\x00other", `"x"`), "does not open"},
+		{"SC-11 of another row", text(third, v3Scheme+"\x00part-1\x00uid-2\x00password", `"x"`), "does not open"},
+		{"SC-11 of another partition", text(third, v3Scheme+"\x00part-2\x00uid-1\x00password", `"x"`), "does not open"},
+		{"of an output with such a name", text(third, v3Scheme+"\x00part-1\x00password\x00", `"x"`), "does not open"},
 		{"no JSON inside", text(third, additional, `{`), "damaged"},
 		{"two documents inside", text(third, additional, `1 2`), "damaged"},
-		{"not UTF-8 inside one of 0.4", text("v2:", secondScheme, "\xff"), "does not open"},
+		{"not UTF-8 inside one of 0.4", text("v2:", v2Scheme, "\xff"), "does not open"},
 		{"SC-22 of a key that is not loaded", "v3:00000000:" + strings.TrimPrefix(goldenSealed, third), "00000000"},
 		{"T-214e no base64", third + "%%%", "damaged"},
 		{"T-214e no base64 in one of 0.4", "v2:%%%", "damaged"},

@@ -27,9 +27,9 @@ type Session struct {
 	options Options
 
 	mu         sync.Mutex
-	resolved   map[model.SecretRef]*answer
+	resolved   map[model.SecretRef]*resolution
 	unresolved error
-	told       scrub.Set
+	scrubber   scrub.Set
 
 	// Keys are loaded under a separate lock, so that Resolve can still be cancelled if the file system hangs.
 	loading sync.Mutex
@@ -43,11 +43,11 @@ func NewSession(o Options) *Session {
 	}
 	o.Registry = o.Registry.forRun()
 	o.Rand = randomOr(o.Rand)
-	return &Session{options: o, resolved: map[model.SecretRef]*answer{}}
+	return &Session{options: o, resolved: map[model.SecretRef]*resolution{}}
 }
 
-// answer caches the result of resolving one handle. turn is a cancellable lock on the other fields.
-type answer struct {
+// resolution caches the result of resolving one handle. turn is a cancellable lock on the other fields.
+type resolution struct {
 	turn  chan struct{}
 	given bool
 	value Text
@@ -59,7 +59,7 @@ func (s *Session) Resolve(ctx context.Context, ref model.SecretRef) (string, err
 	if ref.Provider == "" {
 		ref.Provider = s.options.Registry.byDefault
 	}
-	a := s.answer(ref)
+	a := s.resolutionOf(ref)
 	select {
 	case a.turn <- struct{}{}:
 		defer func() { <-a.turn }()
@@ -73,7 +73,7 @@ func (s *Session) Resolve(ctx context.Context, ref model.SecretRef) (string, err
 		}
 		a.value, a.err, a.given = value, err, true
 		if err == nil {
-			s.told.Add(value.Reveal())
+			s.scrubber.Add(value.Reveal())
 		} else {
 			s.noteUnresolved(err)
 		}
@@ -114,12 +114,12 @@ func interrupted(ctx context.Context) error {
 	return model.Errorf(model.SecretsError, model.ClassTransient, "waiting for a secret or its store was interrupted: %w", context.Cause(ctx))
 }
 
-func (s *Session) answer(ref model.SecretRef) *answer {
+func (s *Session) resolutionOf(ref model.SecretRef) *resolution {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a := s.resolved[ref]
 	if a == nil {
-		a = &answer{turn: make(chan struct{}, 1)}
+		a = &resolution{turn: make(chan struct{}, 1)}
 		s.resolved[ref] = a
 	}
 	return a
@@ -185,10 +185,10 @@ func (s *Session) Adopt(v any, owner, field string) (any, error) {
 func (s *Session) AdoptDigest(digest string) string { return importedPrefix + digest }
 
 func (s *Session) opener(owner, field string, imported bool) opener {
-	return opener{at: place{s.options.Partition, owner, field}, imported: imported, ring: func() (*Keyring, error) {
+	return opener{at: location{s.options.Partition, owner, field}, imported: imported, ring: func() (*Keyring, error) {
 		if s.options.Keys == nil {
 			return nil, userErrorf("%s is sealed, and there is no install key to open it with; provide the one that wrote this state: %w",
-				place{s.options.Partition, owner, field}, fs.ErrNotExist)
+				location{s.options.Partition, owner, field}, fs.ErrNotExist)
 		}
 		return s.keys(Keys.Load)
 	}}
@@ -227,7 +227,7 @@ func (s *Session) Seal(v any, owner, field string) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ring.seal(v, place{s.options.Partition, owner, field}, s.options.Rand)
+	return ring.seal(v, location{s.options.Partition, owner, field}, s.options.Rand)
 }
 
 // Seals reports whether Seal encrypts, that is, whether the session has Keys.

@@ -82,7 +82,7 @@ func (i *interrupting) Resolve(ctx context.Context, name string) (Text, error) {
 // Keys that do not come, as from a file system that hangs, keep nobody who asks for a
 // secret from giving up.
 func TestInterruptedWhileKeysLoad(t *testing.T) {
-	keys := hanging{asked: make(chan struct{}), answer: make(chan struct{})}
+	keys := hanging{asked: make(chan struct{}), resolutionOf: make(chan struct{})}
 	v := &vault{name: "v", values: map[string]string{"a": "1"}}
 	s := NewSession(Options{Registry: mustRegistry(t, "", v), Keys: keys})
 	digested := make(chan error)
@@ -94,16 +94,16 @@ func TestInterruptedWhileKeysLoad(t *testing.T) {
 	if got, err := s.Resolve(context.Background(), model.SecretRef{Name: "a"}); err != nil || got != "1" {
 		t.Errorf("%q, %v", got, err)
 	}
-	close(keys.answer)
+	close(keys.resolutionOf)
 	must(t, <-digested)
 }
 
 // hanging are keys that say when they are asked for and wait to be told to answer.
-type hanging struct{ asked, answer chan struct{} }
+type hanging struct{ asked, resolutionOf chan struct{} }
 
 func (h hanging) Load() (*Keyring, error) {
 	close(h.asked)
-	<-h.answer
+	<-h.resolutionOf
 	key, err := NewKey(rawKey(0))
 	return NewKeyring("the test key", key), err
 }

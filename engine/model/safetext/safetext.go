@@ -72,8 +72,8 @@ func Boundary(text string, at int) int {
 	for at > 0 && !utf8.RuneStart(text[at]) {
 		at--
 	}
-	for i := at - 1; i >= 0 && i > at-longest; i-- {
-		if text[i] == '\\' && i+1+escape(text[i+1:]) > at {
+	for i := at - 1; i >= 0 && i > at-maxEscapeLen; i-- {
+		if text[i] == '\\' && i+1+escapeLen(text[i+1:]) > at {
 			return i
 		}
 	}
@@ -81,7 +81,7 @@ func Boundary(text string, at int) int {
 }
 
 // Seen reports whether every character of s is visible without escaping.
-func Seen(s string) bool { return first(s, false, false) == len(s) }
+func Seen(s string) bool { return firstUnsafe(s, false, false) == len(s) }
 
 // JSON returns an equivalent JSON text with every hidden character in its strings escaped. White space between values
 // is kept.
@@ -137,7 +137,7 @@ var blank = &unicode.RangeTable{
 
 // escaped escapes s. If double is set, ambiguous backslashes are doubled; if lines is set, newlines are kept.
 func escaped(s string, double, lines bool) string {
-	at := first(s, double, lines)
+	at := firstUnsafe(s, double, lines)
 	if at == len(s) {
 		return s
 	}
@@ -171,8 +171,8 @@ func escaped(s string, double, lines bool) string {
 	return b.String()
 }
 
-// first returns the offset of the first byte that needs escaping, or len(s).
-func first(s string, double, lines bool) int {
+// firstUnsafe returns the offset of the first byte that needs escaping, or len(s).
+func firstUnsafe(s string, double, lines bool) int {
 	for at := 0; at < len(s); {
 		c := s[at]
 		switch {
@@ -210,15 +210,15 @@ func ambiguous(rest string) bool {
 		return false
 	}
 	r, size := utf8.DecodeRuneInString(rest)
-	return r == utf8.RuneError && size == 1 || hidden(r) || escape(rest) > 0
+	return r == utf8.RuneError && size == 1 || hidden(r) || escapeLen(rest) > 0
 }
 
-// longest is the length of the longest escape, \U000e0001.
-const longest = 10
+// maxEscapeLen is the length of the longest escape, \U000e0001.
+const maxEscapeLen = 10
 
-// escape returns the length of the escape body (the part after the backslash) at the start of rest, or 0 if it is not
+// escapeLen returns the length of the escape body (the part after the backslash) at the start of rest, or 0 if it is not
 // one that this package writes.
-func escape(rest string) int {
+func escapeLen(rest string) int {
 	if rest == "" {
 		return 0
 	}

@@ -21,9 +21,9 @@ const (
 	// unescaped decodes escapes and drops all other backslashes. A text therefore has the same form however often Go,
 	// JSON or Python has quoted it.
 	unescaped
-	// bare is like unescaped but also drops control characters, invalid UTF-8, and the '?' and U+FFFD that messages
+	// printableOnly is like unescaped but also drops control characters, invalid UTF-8, and the '?' and U+FFFD that messages
 	// replace them with.
-	bare
+	printableOnly
 )
 
 // folded is a normalized text, with the range of the original that each byte came from.
@@ -43,14 +43,14 @@ func (f folded) span(from, to int) span {
 // fold normalizes text. The package relies on this invariant: except in mode asWritten, quoting a text does not change
 // the result.
 func fold(text string, m mode) folded {
-	if m == asWritten || !strings.ContainsFunc(text, func(r rune) bool { return r == '\\' || m == bare && dropped(r) }) {
+	if m == asWritten || !strings.ContainsFunc(text, func(r rune) bool { return r == '\\' || m == printableOnly && dropped(r) }) {
 		return folded{text: text}
 	}
 	var out strings.Builder
 	f := folded{from: make([]int, 0, len(text)), to: make([]int, 0, len(text))}
 	for at := 0; at < len(text); {
 		what, size := unit(text[at:])
-		if r, _ := utf8.DecodeRuneInString(what); m != bare || !dropped(r) {
+		if r, _ := utf8.DecodeRuneInString(what); m != printableOnly || !dropped(r) {
 			out.WriteString(what)
 			for range len(what) {
 				f.from, f.to = append(f.from, at), append(f.to, at+size)
@@ -88,15 +88,15 @@ func escape(text string) (what string, size int) {
 	}
 	switch text[0] {
 	case 'x':
-		if value, ok := figures(text[1:], 2); ok {
+		if value, ok := parseHex(text[1:], 2); ok {
 			return string([]byte{byte(value)}), 3
 		}
 	case 'u':
-		if value, ok := figures(text[1:], 4); ok {
+		if value, ok := parseHex(text[1:], 4); ok {
 			return surrogates(value, text[5:])
 		}
 	case 'U':
-		if value, ok := figures(text[1:], 8); ok {
+		if value, ok := parseHex(text[1:], 8); ok {
 			return string(value), 9
 		}
 	default:
@@ -110,7 +110,7 @@ func escape(text string) (what string, size int) {
 // surrogates decodes a \u escape with the given value, combining it with a low surrogate at the start of rest.
 func surrogates(value rune, rest string) (what string, size int) {
 	if slashes := backslashes(rest); utf16.IsSurrogate(value) && slashes > 0 && strings.HasPrefix(rest[slashes:], "u") {
-		if low, ok := figures(rest[slashes+1:], 4); ok {
+		if low, ok := parseHex(rest[slashes+1:], 4); ok {
 			if r := utf16.DecodeRune(value, low); r != utf8.RuneError {
 				return string(r), 5 + slashes + 5
 			}
@@ -119,8 +119,8 @@ func surrogates(value rune, rest string) (what string, size int) {
 	return string(value), 5
 }
 
-// figures parses count hexadecimal digits.
-func figures(text string, count int) (rune, bool) {
+// parseHex parses count hexadecimal digits.
+func parseHex(text string, count int) (rune, bool) {
 	if len(text) < count {
 		return 0, false
 	}

@@ -8,7 +8,7 @@ import (
 // view indexes the values as normalized by one mode.
 type view struct {
 	mode   mode
-	starts map[string][]entry // by their first grip bytes
+	starts map[string][]entry // by their first minMatch bytes
 	ends   map[string][]entry // by their last
 }
 
@@ -25,7 +25,7 @@ func newView(m mode) view {
 func (v *view) fold(text string) folded { return fold(text, v.mode) }
 
 func (v *view) add(e entry) {
-	start, end := e.text[:grip], e.text[len(e.text)-grip:]
+	start, end := e.text[:minMatch], e.text[len(e.text)-minMatch:]
 	if !slices.Contains(v.starts[start], e) {
 		v.starts[start] = append(v.starts[start], e)
 		v.ends[end] = append(v.ends[end], e)
@@ -39,23 +39,23 @@ func (v *view) find(text string, copies bool) []span {
 		return nil
 	}
 	f := v.fold(text)
-	work := allowance(len(f.text))
-	spans := v.heads(f, copies, &work)
+	work := compareBudget(len(f.text))
+	spans := v.prefixMatches(f, copies, &work)
 	if !copies {
-		spans = append(spans, v.tails(f, &work)...)
+		spans = append(spans, v.suffixMatches(f, &work)...)
 	}
 	return spans
 }
 
-// allowance returns the comparison budget, in bytes and entries, for a text of the given length. It is enough for
+// compareBudget returns the comparison budget, in bytes and entries, for a text of the given length. It is enough for
 // thousands of values with a common prefix, such as keys and certificates.
-func allowance(length int) int { return 64*length + 1<<24 }
+func compareBudget(length int) int { return 64*length + 1<<24 }
 
-func (v *view) heads(f folded, copies bool, work *int) []span {
+func (v *view) prefixMatches(f folded, copies bool, work *int) []span {
 	var spans []span
-	for from := 0; from+grip <= len(f.text); from++ {
+	for from := 0; from+minMatch <= len(f.text); from++ {
 		run := 0
-		for _, e := range v.starts[f.text[from:from+grip]] {
+		for _, e := range v.starts[f.text[from:from+minMatch]] {
 			n := commonStart(e.text, f.text[from:])
 			if *work -= n + 1; *work < 0 {
 				return append(spans, f.span(from, len(f.text)))
@@ -71,18 +71,18 @@ func (v *view) heads(f folded, copies bool, work *int) []span {
 	return spans
 }
 
-// tails finds suffixes of values that follow an ellipsis, as left when a value is shortened in the middle.
-func (v *view) tails(f folded, work *int) []span {
+// suffixMatches finds suffixes of values that follow an ellipsis, as left when a value is shortened in the middle.
+func (v *view) suffixMatches(f folded, work *int) []span {
 	var spans []span
-	behind := -1 // the latest ellipsis that is grip bytes back
-	for to := grip; to <= len(f.text); to++ {
-		if at := to - grip; strings.HasSuffix(f.text[:at], "…") || strings.HasSuffix(f.text[:at], "...") {
+	behind := -1 // the latest ellipsis that is minMatch bytes back
+	for to := minMatch; to <= len(f.text); to++ {
+		if at := to - minMatch; strings.HasSuffix(f.text[:at], "…") || strings.HasSuffix(f.text[:at], "...") {
 			behind = at
 		}
 		if behind < 0 {
 			continue
 		}
-		for _, e := range v.ends[f.text[to-grip:to]] {
+		for _, e := range v.ends[f.text[to-minMatch:to]] {
 			n := commonEnd(e.text, f.text[behind:to])
 			if *work -= n + 1; *work < 0 {
 				return append(spans, f.span(behind, len(f.text)))

@@ -61,7 +61,7 @@ func quoting(t *rapid.T) (name string) {
 // around is text beside a value. It shares no character with one.
 func around(t *rapid.T) string { return rapid.StringMatching(`[ЖЩЮ ,:']{0,20}`).Draw(t, "around") }
 
-// survives is a run of grip bytes of a value that stands in a text, as it is or unquoted.
+// survives is a run of minMatch bytes of a value that stands in a text, as it is or unquoted.
 func survives(text, value string) string {
 	for from := 0; from+grip <= len(value); from++ {
 		if run := value[from : from+grip]; strings.Contains(text, run) {

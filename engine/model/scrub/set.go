@@ -52,7 +52,7 @@ func (s *Set) Scrub(text string) string {
 		if len(spans) == 0 {
 			break
 		}
-		text = without(text, spans)
+		text = redactSpans(text, spans)
 	}
 	return text
 }
@@ -70,7 +70,7 @@ func (s *Set) read() (c *contents, done func()) {
 	s.mu.Lock()
 	if s.contents != nil {
 		c = s.contents()
-		c.settle()
+		c.indexPending()
 	}
 	s.mu.Unlock()
 	s.mu.RLock() // values added between the two locks are indexed by the next read
@@ -80,13 +80,13 @@ func (s *Set) read() (c *contents, done func()) {
 func newContents() *contents {
 	return &contents{
 		known: map[string]bool{}, whole: exact{forms: map[string]bool{}},
-		views: [3]view{newView(asWritten), newView(unescaped), newView(bare)},
+		views: [3]view{newView(asWritten), newView(unescaped), newView(printableOnly)},
 	}
 }
 
 const (
-	// grip is the length in bytes of the shortest prefix or suffix that counts as a match.
-	grip = 12
+	// minMatch is the length in bytes of the shortest prefix or suffix that counts as a match.
+	minMatch = 12
 	// A path segment of at least minPart bytes is also matched by itself, if the path has at most maxPath bytes.
 	minPart = 8
 	maxPath = 4096
@@ -95,8 +95,8 @@ const (
 	maxWhole = 1024
 )
 
-// settle indexes the values added since the last scan.
-func (c *contents) settle() {
+// indexPending indexes the values added since the last scan.
+func (c *contents) indexPending() {
 	for _, value := range c.waiting {
 		c.index(value, false)
 		if len(value) > maxPath || !strings.Contains(value, "/") {
@@ -112,14 +112,14 @@ func (c *contents) settle() {
 }
 
 func (c *contents) index(value string, part bool) {
-	short := len(value) < grip
+	short := len(value) < minMatch
 	for i := range c.views {
 		v := &c.views[i]
 		form := v.fold(value).text
-		if len(form) >= grip {
+		if len(form) >= minMatch {
 			v.add(entry{form, part})
 		}
-		if v.mode == unescaped && len(form) < grip && len(value) <= maxWhole {
+		if v.mode == unescaped && len(form) < minMatch && len(value) <= maxWhole {
 			short = true
 		}
 	}
@@ -138,7 +138,7 @@ type span struct{ from, to int }
 func (c *contents) find(text string, copies bool) []span {
 	found := c.whole.find(text, copies)
 	for i := range c.views {
-		if c.views[i].mode != bare || !copies {
+		if c.views[i].mode != printableOnly || !copies {
 			found = append(found, c.views[i].find(text, copies)...)
 		}
 	}
@@ -197,8 +197,8 @@ func merged(spans []span) []span {
 	return out
 }
 
-// without returns a text with Redacted in place of each span.
-func without(text string, spans []span) string {
+// redactSpans returns a text with Redacted in place of each span.
+func redactSpans(text string, spans []span) string {
 	var out strings.Builder
 	from := 0
 	for _, s := range spans {

@@ -23,7 +23,7 @@ func (r *Reader) Manifest(ctx context.Context, p string) (map[string]string, err
 	if !info.IsDir() {
 		return nil, fmt.Errorf("'%s' is %s, not a folder", Shown(p), kindOf(info))
 	}
-	files, err := r.below(at)
+	files, err := r.listFiles(at)
 	if err != nil {
 		return nil, err
 	}
@@ -46,9 +46,9 @@ type file struct {
 	executable bool   // by its owner
 }
 
-// below lists the files of a folder in path order, compared part by part. Compiled
+// listFiles lists the files of a folder in path order, compared part by part. Compiled
 // caches are left out, hidden files are not; empty folders leave no trace.
-func (r *Reader) below(dir string) ([]file, error) {
+func (r *Reader) listFiles(dir string) ([]file, error) {
 	w := &walk{reader: r, root: dir, limits: r.Limits.orDefault()}
 	if err := w.folder(dir); err != nil {
 		return nil, err
@@ -81,7 +81,7 @@ func (w *walk) folder(dir string) error {
 		case len(at) > maxPath || !utf8.ValidString(name):
 			return fmt.Errorf("'%s' is longer than %d bytes or not UTF-8", Shown(at), maxPath)
 		case mode&fs.ModeSymlink != 0:
-			return link(at)
+			return symlinkError(at)
 		case mode.IsDir():
 			if err := w.folder(at); err != nil {
 				return err
@@ -101,7 +101,7 @@ func (w *walk) file(at string) error {
 	}
 	info, err := fs.Lstat(w.reader.Tree, at)
 	if err != nil {
-		return bare(at, err)
+		return relativeError(at, err)
 	}
 	name := at
 	if w.root != "." {
@@ -115,7 +115,7 @@ func (w *walk) file(at string) error {
 func (w *walk) entries(dir string) ([]fs.DirEntry, error) {
 	f, err := w.reader.Tree.Open(dir)
 	if err != nil {
-		return nil, bare(dir, err)
+		return nil, relativeError(dir, err)
 	}
 	defer f.Close()
 	folder, ok := f.(fs.ReadDirFile)
@@ -125,7 +125,7 @@ func (w *walk) entries(dir string) ([]fs.DirEntry, error) {
 	left := entriesPerFile*w.limits.Files - w.seen
 	entries, err := folder.ReadDir(left + 1)
 	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, bare(dir, err)
+		return nil, relativeError(dir, err)
 	}
 	if len(entries) > left {
 		return nil, fmt.Errorf("'%s' holds more than %d files and folders", Shown(w.root), entriesPerFile*w.limits.Files)

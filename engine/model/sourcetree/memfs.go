@@ -13,7 +13,7 @@ import (
 // Texts returns an in-memory tree of the given file contents, keyed by path. Invalid paths such as "../x" are
 // unreachable. No file is executable.
 func Texts(files map[string]string) fs.FS {
-	t := &texts{files: files, folders: map[string]map[string]bool{".": {}}}
+	t := &memFS{files: files, folders: map[string]map[string]bool{".": {}}}
 	for name := range files {
 		if !fs.ValidPath(name) || name == "." {
 			continue
@@ -29,13 +29,13 @@ func Texts(files map[string]string) fs.FS {
 	return t
 }
 
-type texts struct {
+type memFS struct {
 	files   map[string]string
 	folders map[string]map[string]bool // path → names in it
 }
 
 // Open implements fs.FS. A name that is both a file and a directory opens as the file.
-func (t *texts) Open(name string) (fs.File, error) {
+func (t *memFS) Open(name string) (fs.File, error) {
 	if !fs.ValidPath(name) {
 		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrInvalid}
 	}

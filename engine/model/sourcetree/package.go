@@ -27,7 +27,7 @@ func (r *Reader) Package(ctx context.Context, w io.Writer, p string) error {
 	case !info.IsDir():
 		return fmt.Errorf("'%s' is %s, neither a file nor a folder", Shown(p), kindOf(info))
 	}
-	files, err := r.below(at)
+	files, err := r.listFiles(at)
 	if err != nil {
 		return err
 	}

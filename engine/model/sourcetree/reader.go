@@ -80,7 +80,7 @@ func (r *Reader) Open(p string) (io.ReadSeekCloser, error) {
 	}
 	f, err := r.Tree.Open(at)
 	if err != nil {
-		return nil, bare(p, err)
+		return nil, relativeError(p, err)
 	}
 	seekable, ok := f.(io.ReadSeekCloser)
 	if !ok {
@@ -142,7 +142,7 @@ func (r *Reader) find(p string) (string, fs.FileInfo, error) {
 	}
 	if at == "." {
 		info, err := fs.Stat(r.Tree, ".")
-		return at, info, bare(p, err)
+		return at, info, relativeError(p, err)
 	}
 	for end := 0; ; {
 		next := strings.IndexByte(at[end:], '/')
@@ -154,13 +154,13 @@ func (r *Reader) find(p string) (string, fs.FileInfo, error) {
 		info, err := fs.Lstat(r.Tree, part)
 		switch {
 		case err != nil:
-			return "", nil, bare(p, err)
+			return "", nil, relativeError(p, err)
 		case info.Mode()&fs.ModeSymlink != 0:
-			return "", nil, link(part)
+			return "", nil, symlinkError(part)
 		case next < 0:
 			return at, info, nil
 		case !info.IsDir():
-			return "", nil, bare(p, fs.ErrNotExist)
+			return "", nil, relativeError(p, fs.ErrNotExist)
 		}
 	}
 }
@@ -194,7 +194,7 @@ func (r *Reader) locate(p string) (string, error) {
 	return clean, nil
 }
 
-func link(p string) error {
+func symlinkError(p string) error {
 	return fmt.Errorf("'%s' is a link; a source tree is read without following links, so put the file itself there", Shown(p))
 }
 
@@ -209,8 +209,8 @@ func kindOf(info fs.FileInfo) string {
 	}
 }
 
-// bare rewrites err to name the path as the config gave it, without revealing a host directory.
-func bare(p string, err error) error {
+// relativeError rewrites err to name the path as the config gave it, without revealing a host directory.
+func relativeError(p string, err error) error {
 	var pathError *fs.PathError
 	switch {
 	case err == nil:
@@ -233,12 +233,12 @@ func (r *Reader) copyFile(ctx context.Context, w io.Writer, at string, limit int
 	}
 	f, err := r.Tree.Open(at)
 	if err != nil {
-		return 0, bare(at, err)
+		return 0, relativeError(at, err)
 	}
 	defer f.Close()
 	info, err := f.Stat()
 	if err != nil {
-		return 0, bare(at, err)
+		return 0, relativeError(at, err)
 	}
 	if !info.Mode().IsRegular() {
 		return 0, fmt.Errorf("'%s' changed while it was opened", Shown(at))
@@ -252,7 +252,7 @@ func (r *Reader) copyFile(ctx context.Context, w io.Writer, at string, limit int
 	case ctx.Err() != nil:
 		return n, context.Cause(ctx)
 	case err != nil:
-		return n, bare(at, err)
+		return n, relativeError(at, err)
 	case n > limit:
 		return n, fmt.Errorf("'%s' has more bytes than the %d that are left of what is allowed", Shown(at), limit)
 	case r.read > limits.TotalBytes:

@@ -13,7 +13,7 @@ import (
 // only the file is set.
 func At(err *model.Error, file string, data []byte, path ...string) *model.Error {
 	err.File = file
-	data = withoutMark(data)
+	data = trimBOM(data)
 	var p unstable.Parser
 	p.Reset(data)
 	var table []string

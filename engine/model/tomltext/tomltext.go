@@ -24,10 +24,10 @@ const MaxDepth = 100
 // Parse parses a document, ignoring a leading byte order mark. An error has the given kind, names the file and, for a
 // syntax error, has a position. The caller must limit the size of data.
 func Parse(kind model.Kind, file string, data []byte) (map[string]any, error) {
-	data = withoutMark(data)
+	data = trimBOM(data)
 	var table map[string]any
 	if err := toml.Unmarshal(data, &table); err != nil {
-		return nil, mistake(kind, file, data, err)
+		return nil, syntaxError(kind, file, data, err)
 	}
 	if deep := tooDeep("", table, MaxDepth); deep != "" {
 		return nil, model.Errorf(kind, model.ClassUser, "%s: '%s' nests more than %d levels deep", file, deep, MaxDepth)
@@ -38,9 +38,9 @@ func Parse(kind model.Kind, file string, data []byte) (map[string]any, error) {
 	return table, nil
 }
 
-func withoutMark(data []byte) []byte { return bytes.TrimPrefix(data, []byte("\ufeff")) }
+func trimBOM(data []byte) []byte { return bytes.TrimPrefix(data, []byte("\ufeff")) }
 
-func mistake(kind model.Kind, file string, data []byte, err error) error {
+func syntaxError(kind model.Kind, file string, data []byte, err error) error {
 	what := strings.TrimPrefix(err.Error(), "toml: ")
 	located := model.Errorf(kind, model.ClassUser, "%s is not valid TOML: %s", file, valid(what))
 	located.Cause, located.File = err, file

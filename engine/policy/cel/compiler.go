@@ -43,14 +43,14 @@ type Source struct {
 }
 
 const (
-	// maxSource limits an expression, in bytes. maxKnown limits the number of cached programs.
+	// maxSource limits an expression, in bytes. maxCached limits the number of cached programs.
 	maxSource = 8 << 10
-	maxKnown  = 1024
+	maxCached = 1024
 	// maxWork limits one evaluation, in steps and values visited. planWork limits all evaluations of one rule in one
-	// plan. lookEvery is the work between checks for cancellation.
-	maxWork   = 100_000
-	planWork  = 20_000_000
-	lookEvery = 1000
+	// plan. cancelCheckEvery is the work between checks for cancellation.
+	maxWork          = 100_000
+	planWork         = 20_000_000
+	cancelCheckEvery = 1000
 	// An expression whose cost in the units of CEL may exceed maxCost, for lists of
 	// usualItems and texts of usualText, is refused when it is compiled.
 	maxCost    = 300_000
@@ -118,7 +118,7 @@ func (c *Compiler) lookUp(digest string) *program {
 func (c *Compiler) keep(digest string, p *program) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.known) >= maxKnown {
+	if len(c.known) >= maxCached {
 		clear(c.known)
 	}
 	c.known[digest] = p

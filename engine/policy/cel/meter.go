@@ -151,13 +151,13 @@ func meteredOperation(env *celgo.Env, call interpreter.InterpretableCall) (opera
 			return types.Bool(found != nil && slices.Contains(reasons(found), whySensitive))
 		}, nil
 	case fnMatches:
-		return matching(call)
+		return matchesOperation(call)
 	case "size":
 		return func(a *activation, args []ref.Val) ref.Val { return a.size(args[0]) }, nil
 	case "replace", "join", "format", "indexOf", "lastIndexOf", "split", "contains", "startsWith", "endsWith",
 		"charAt", "substring", "lowerAscii", "upperAscii", "trim", "reverse", "strings.quote",
 		"int", "uint", "double", "bool", "string":
-		return onTexts(env, call)
+		return stringOperation(env, call)
 	}
 	return nil, nil
 }
@@ -242,10 +242,10 @@ func (a *activation) charge(work uint64) {
 	if a.work >= maxWork {
 		panic(interpreter.EvalCancelledError{Cause: interpreter.CostLimitExceeded, Message: "too much work"})
 	}
-	if a.work < a.look {
+	if a.work < a.nextCheck {
 		return
 	}
-	a.look = a.work + lookEvery
+	a.nextCheck = a.work + cancelCheckEvery
 	select {
 	case <-a.done:
 		panic(interpreter.EvalCancelledError{Cause: interpreter.ContextCancelled, Message: "the plan ended"})

@@ -67,12 +67,12 @@ func (s *session) check(ctx context.Context, c *policy.Change) (string, error) {
 	default:
 		return c.NodeID + ": the rule gives neither true nor false", nil
 	}
-	message, err := s.say(ctx, input)
+	message, err := s.violationMessage(ctx, input)
 	return c.NodeID + ": " + message, err
 }
 
-// say evaluates the rule's message. It returns the default message if there is none or it yields no text.
-func (s *session) say(ctx context.Context, input *activation) (string, error) {
+// violationMessage evaluates the rule's message. It returns the default message if there is none or it yields no text.
+func (s *session) violationMessage(ctx context.Context, input *activation) (string, error) {
 	standard := "the rule is not met: " + shorten(strings.Join(strings.Fields(s.source.Expression), " "), maxExcerpt)
 	if s.message == nil {
 		return standard, nil
@@ -89,7 +89,7 @@ func (s *session) say(ctx context.Context, input *activation) (string, error) {
 var errCost = errors.New("it costs more than one evaluation may; compare fewer or smaller values")
 
 func (s *session) run(ctx context.Context, p celgo.Program, input *activation) (ref.Val, error) {
-	input.work, input.look, input.done = 0, 0, ctx.Done()
+	input.work, input.nextCheck, input.done = 0, 0, ctx.Done()
 	result, _, err := p.Eval(input)
 	s.spent += input.work
 	if err != nil && isCancelled(err) {
@@ -100,10 +100,10 @@ func (s *session) run(ctx context.Context, p celgo.Program, input *activation) (
 
 // activation is what an evaluation reads, and the meter of its work.
 type activation struct {
-	change     *changeValue
-	params     ref.Val
-	work, look uint64 // work done so far, and the work at which to check for cancellation next
-	done       <-chan struct{}
+	change          *changeValue
+	params          ref.Val
+	work, nextCheck uint64 // work done so far, and the work at which to check for cancellation next
+	done            <-chan struct{}
 }
 
 // nameMeter is not a valid identifier, so no expression can read it.

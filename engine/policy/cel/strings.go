@@ -13,9 +13,9 @@ import (
 	"cel.dev/cel-go/interpreter"
 )
 
-// matching returns the operation for matches(), with its pattern precompiled. It costs the length of the string times
+// matchesOperation returns the operation for matches(), with its pattern precompiled. It costs the length of the string times
 // the size of the compiled pattern.
-func matching(call interpreter.InterpretableCall) (operation, error) {
+func matchesOperation(call interpreter.InterpretableCall) (operation, error) {
 	pattern, ok := call.Args()[len(call.Args())-1].(interpreter.InterpretableConst)
 	if !ok {
 		return nil, refused("the pattern of matches() must be a literal text")
@@ -51,9 +51,9 @@ func programSize(pattern string) (uint64, error) {
 	return uint64(len(made.Inst)), nil
 }
 
-// onTexts returns the operation for a string function. It charges for all arguments, and extra for functions that scan
+// stringOperation returns the operation for a string function. It charges for all arguments, and extra for functions that scan
 // repeatedly or produce longer output.
-func onTexts(env *celgo.Env, call interpreter.InterpretableCall) (operation, error) {
+func stringOperation(env *celgo.Env, call interpreter.InterpretableCall) (operation, error) {
 	bound, err := env.Functions()[call.Function()].Bindings()
 	if err != nil {
 		return nil, err
