@@ -27,8 +27,8 @@ type job struct {
 	Frozen bool
 }
 
-// figures holds the measurements of a job.
-type figures struct {
+// jobResult holds the measurements of a job.
+type jobResult struct {
 	Config  string
 	Create  applied
 	Commit  time.Duration // of a write that shares its commit with none
@@ -37,7 +37,7 @@ type figures struct {
 }
 
 // inChild runs a job in a process of its own.
-func inChild(ctx context.Context, j job) (*figures, error) {
+func inChild(ctx context.Context, j job) (*jobResult, error) {
 	program, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -56,7 +56,7 @@ func inChild(ctx context.Context, j job) (*figures, error) {
 	if err := child.Start(); err != nil {
 		return nil, err
 	}
-	f := &figures{}
+	f := &jobResult{}
 	err = errors.Join(json.NewEncoder(in).Encode(j), json.NewDecoder(out).Decode(f), child.Wait())
 	if err != nil {
 		return nil, fmt.Errorf("apply %s in a process of its own: %w", j.Config, err)
@@ -77,7 +77,7 @@ func serve(ctx context.Context, in io.Reader, out io.Writer) error {
 	return json.NewEncoder(out).Encode(f)
 }
 
-func (j job) measure(ctx context.Context) (*figures, error) {
+func (j job) measure(ctx context.Context) (*jobResult, error) {
 	c, err := newCompiler(j.Dir)
 	if err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (j job) measure(ctx context.Context) (*figures, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &figures{Config: w.name}
+	f := &jobResult{Config: w.name}
 	if f.Sync, err = syncLatency(j.Dir); err != nil {
 		return nil, err
 	}
@@ -115,8 +115,8 @@ func (j job) measure(ctx context.Context) (*figures, error) {
 	return f, nil
 }
 
-// nothing returns the median timings of the no-op applies.
-func (f *figures) nothing() noop {
+// medianNoop returns the median timings of the no-op applies.
+func (f *jobResult) medianNoop() noop {
 	median := func(of func(noop) time.Duration) time.Duration {
 		if len(f.Nothing) == 0 {
 			return 0
@@ -136,8 +136,8 @@ func (f *figures) nothing() noop {
 }
 
 // String returns the row of the table.
-func (f *figures) String() string {
-	least, n := floor(f.Sync, f.Commit), f.nothing()
+func (f *jobResult) String() string {
+	least, n := floor(f.Sync, f.Commit), f.medianNoop()
 	return fmt.Sprintf("| %s | %.0f | %.0f | %s | %s | %d | %.0f MB | %s | %s | %s | %s | %s |",
 		f.Config, f.Create.NodesPerSecond(), least, short(f.Sync), short(f.Commit), f.Create.Writes, float64(f.Create.Peak)/1e6,
 		short(n.Load), short(n.Plan), short(n.Digest), short(n.Whole), short(n.Remembered))

@@ -15,7 +15,7 @@ import (
 )
 
 // compareGraph compares the texts of the graph.
-func (w *world) compareGraph(cmp *comparison, got *ir.Compilation) error {
+func (w *sandbox) compareGraph(cmp *comparison, got *ir.Compilation) error {
 	g, err := w.engine.Graph(got)
 	if err != nil {
 		return err
@@ -27,7 +27,7 @@ func (w *world) compareGraph(cmp *comparison, got *ir.Compilation) error {
 
 // compareArtifact compares the built artifact with the expected file, and checks that loading it restores the
 // compilation. A vector has no expected file if its recording implementation could not store a handle in an output.
-func (w *world) compareArtifact(cmp *comparison, got *ir.Compilation) error {
+func (w *sandbox) compareArtifact(cmp *comparison, got *ir.Compilation) error {
 	data, err := w.engine.Build(got, engine.BuildOptions{})
 	if err != nil {
 		return err
@@ -50,7 +50,7 @@ func (w *world) compareArtifact(cmp *comparison, got *ir.Compilation) error {
 
 // compiled returns the compilation that a step plans. For a deploy it builds an artifact, applies the step's tampering
 // and loads the result.
-func (w *world) compiled(ctx context.Context, s step) (*ir.Compilation, error) {
+func (w *sandbox) compiled(ctx context.Context, s step) (*ir.Compilation, error) {
 	compilation, err := w.compile(ctx, s.Config, s.Inputs, s.Envs)
 	if err != nil || s.Op != opDeploy {
 		return compilation, err

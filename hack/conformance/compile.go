@@ -11,7 +11,7 @@ import (
 
 // runCase gives the verdict on every facet of a case.
 func runCase(c *testCase) []result {
-	w, err := newWorld(c)
+	w, err := newSandbox(c)
 	if err != nil {
 		return c.all("no working directory: " + err.Error())
 	}
@@ -27,7 +27,7 @@ func runCase(c *testCase) []result {
 	}
 }
 
-func (w *world) compile(ctx context.Context, config string, inputs []byte, envs []string) (*ir.Compilation, error) {
+func (w *sandbox) compile(ctx context.Context, config string, inputs []byte, envs []string) (*ir.Compilation, error) {
 	text, err := w.testCase.read(config)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (w *world) compile(ctx context.Context, config string, inputs []byte, envs 
 	return w.engine.Compile(ctx, engine.Source{Filename: config, Text: text}, engine.CompileOptions{Inputs: values, Envs: envs, Source: w.tree})
 }
 
-func (w *world) runCompile(ctx context.Context) []result {
+func (w *sandbox) runCompile(ctx context.Context) []result {
 	c := w.testCase
 	compilation, err := w.compile(ctx, "infra.py", c.in.Inputs, c.in.Envs)
 	if c.want["ok"] == false {
@@ -66,7 +66,7 @@ func (w *world) runCompile(ctx context.Context) []result {
 }
 
 // compareFacet compares one facet of a config that compiles.
-func (w *world) compareFacet(cmp *comparison, facet string, got *ir.Compilation) error {
+func (w *sandbox) compareFacet(cmp *comparison, facet string, got *ir.Compilation) error {
 	c := w.testCase
 	switch facet {
 	case facetIR:

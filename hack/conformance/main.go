@@ -24,7 +24,7 @@ func main() {
 	worker := flag.Bool(workerFlag, false, "answer for cases named on standard input (used by the command itself)")
 	flag.Parse()
 	if *worker {
-		if err := serve(os.Stdin, os.NewFile(answers, "answers")); err != nil {
+		if err := serve(os.Stdin, os.NewFile(resultsFD, "answers")); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}

@@ -17,7 +17,7 @@ const (
 	exitPending = 2
 )
 
-func (w *world) runPlan(ctx context.Context) []result {
+func (w *sandbox) runPlan(ctx context.Context) []result {
 	c := w.testCase
 	snapshot, err := readSnapshot(filepath.Join(c.dir, "state.json"), w.engine.Registry.Schemas())
 	if err != nil {
@@ -52,7 +52,7 @@ func (c *comparison) exitCodes(want any, plain, detailed int) {
 }
 
 // plan makes the plan of a step against a snapshot.
-func (w *world) plan(ctx context.Context, s step, snapshot *state.Snapshot) (*ir.Compilation, *plan.Plan, error) {
+func (w *sandbox) plan(ctx context.Context, s step, snapshot *state.Snapshot) (*ir.Compilation, *plan.Plan, error) {
 	compilation, err := w.compiled(ctx, s)
 	if err != nil {
 		return nil, nil, err

@@ -21,9 +21,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/providers/local"
 )
 
-// world is the environment of one case: a working directory with the case's files, an empty store, and an engine that
+// sandbox is the environment of one case: a working directory with the case's files, an empty store, and an engine that
 // uses both.
-type world struct {
+type sandbox struct {
 	testCase  *testCase
 	dir       string
 	tree      *sourcetree.Folder // dir, as the config's own files
@@ -35,7 +35,7 @@ type world struct {
 	kept      map[string]*plan.Plan // by the name that a step gives
 }
 
-func newWorld(c *testCase) (*world, error) {
+func newSandbox(c *testCase) (*sandbox, error) {
 	dir, err := os.MkdirTemp("", "conformance-")
 	if err != nil {
 		return nil, err
@@ -65,7 +65,7 @@ func newWorld(c *testCase) (*world, error) {
 		return nil, err
 	}
 	store := memory.New()
-	w := &world{testCase: c, dir: dir, tree: tree, store: store, secrets: vault, partition: "conformance", kept: map[string]*plan.Plan{}}
+	w := &sandbox{testCase: c, dir: dir, tree: tree, store: store, secrets: vault, partition: "conformance", kept: map[string]*plan.Plan{}}
 	w.locker = &locker{store: store, partition: w.partition}
 	// A run seals nothing: what is sensitive stays plain, as at a command line without
 	// key material.
@@ -73,7 +73,7 @@ func newWorld(c *testCase) (*world, error) {
 	return w, nil
 }
 
-func (w *world) close() {
+func (w *sandbox) close() {
 	_ = w.tree.Close()
 	for _, dir := range []string{w.dir, w.secrets.dir} {
 		_ = os.RemoveAll(dir) // a leftover in the temporary folder hurts nobody
@@ -85,9 +85,9 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// compareWorld compares files and state after a step. Absent keys are not compared. files and committed_outputs must
+// compareSandbox compares files and state after a step. Absent keys are not compared. files and committed_outputs must
 // match completely even in a partial case.
-func (w *world) compareWorld(ctx context.Context, cmp *comparison, want map[string]any, partial bool) error {
+func (w *sandbox) compareSandbox(ctx context.Context, cmp *comparison, want map[string]any, partial bool) error {
 	if expected, ok := want["files"]; ok {
 		files, err := w.files()
 		if err != nil {
@@ -127,7 +127,7 @@ func (w *world) compareWorld(ctx context.Context, cmp *comparison, want map[stri
 }
 
 // open unseals the values in s, because vectors give plain values.
-func (w *world) open(s *state.Snapshot) error {
+func (w *sandbox) open(s *state.Snapshot) error {
 	session, err := w.secrets.session(w.partition)
 	if err != nil {
 		return err
@@ -149,7 +149,7 @@ func (w *world) open(s *state.Snapshot) error {
 }
 
 // files returns the whole working directory: path → text, an empty folder as "NAME/" → null.
-func (w *world) files() (map[string]any, error) {
+func (w *sandbox) files() (map[string]any, error) {
 	files := map[string]any{}
 	err := filepath.WalkDir(w.dir, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || path == w.dir {
@@ -231,6 +231,6 @@ func unsalted(want map[string]any, row any) map[string]any {
 	return out
 }
 
-func (w *world) owner() model.Owner {
+func (w *sandbox) owner() model.Owner {
 	return model.Owner{Installation: "conformance", Partition: w.partition}
 }

@@ -21,7 +21,7 @@ func (s step) onFailure() string {
 }
 
 // keep remembers the plan of a step that asks for it.
-func (w *world) keep(s step, p *plan.Plan) {
+func (w *sandbox) keep(s step, p *plan.Plan) {
 	if s.KeepPlan != "" {
 		w.kept[s.KeepPlan] = p
 	}
@@ -29,7 +29,7 @@ func (w *world) keep(s step, p *plan.Plan) {
 
 // approved returns the digest of the plan that the step names as approved, or "". If the fresh plan differs, it returns
 // the drift error that the run would, with the differences.
-func (w *world) approved(s step, fresh *plan.Plan) (digest string, err error) {
+func (w *sandbox) approved(s step, fresh *plan.Plan) (digest string, err error) {
 	if s.Approved == "" {
 		return "", nil
 	}
@@ -43,9 +43,9 @@ func (w *world) approved(s step, fresh *plan.Plan) (digest string, err error) {
 	return shown.ChangesetDigest()
 }
 
-// runSequence runs the steps in order in one world. After a failed step the state is wrong, so the remaining steps fail
+// runSequence runs the steps in order in one sandbox. After a failed step the state is wrong, so the remaining steps fail
 // without running.
-func (w *world) runSequence(ctx context.Context) []result {
+func (w *sandbox) runSequence(ctx context.Context) []result {
 	c := w.testCase
 	steps := c.want["steps"].([]any)
 	partial := c.want["partial"] == true
@@ -75,7 +75,7 @@ type outcome struct {
 	nothing  bool // the apply ended after its plan
 }
 
-func (w *world) runStep(ctx context.Context, cmp *comparison, s step, want map[string]any, partial bool) {
+func (w *sandbox) runStep(ctx context.Context, cmp *comparison, s step, want map[string]any, partial bool) {
 	got, err := w.do(ctx, s)
 	if want["ok"] == false {
 		cmp.failure(want, err, "the step succeeds")
@@ -102,12 +102,12 @@ func (w *world) runStep(ctx context.Context, cmp *comparison, s step, want map[s
 	if expected, ok := want["import"]; ok {
 		cmp.imported(expected, got.imported, partial)
 	}
-	if err := w.compareWorld(ctx, cmp, want, partial); err != nil {
+	if err := w.compareSandbox(ctx, cmp, want, partial); err != nil {
 		cmp.diffs = append(cmp.diffs, describe(err))
 	}
 }
 
-func (w *world) do(ctx context.Context, s step) (outcome, error) {
+func (w *sandbox) do(ctx context.Context, s step) (outcome, error) {
 	switch s.Op {
 	case "files":
 		return outcome{}, w.changeFiles(s)
@@ -128,7 +128,7 @@ func (w *world) do(ctx context.Context, s step) (outcome, error) {
 	}
 }
 
-func (w *world) doPlan(ctx context.Context, s step) (outcome, error) {
+func (w *sandbox) doPlan(ctx context.Context, s step) (outcome, error) {
 	snapshot, err := w.store.Load(ctx, w.partition)
 	if err != nil {
 		return outcome{}, err
@@ -143,7 +143,7 @@ func (w *world) doPlan(ctx context.Context, s step) (outcome, error) {
 
 // doApply plans and then applies what was planned: the apply must come to the same
 // digest under the lock.
-func (w *world) doApply(ctx context.Context, s step) (outcome, error) {
+func (w *sandbox) doApply(ctx context.Context, s step) (outcome, error) {
 	snapshot, err := w.store.Load(ctx, w.partition)
 	if err != nil {
 		return outcome{}, err
@@ -175,11 +175,11 @@ func (w *world) doApply(ctx context.Context, s step) (outcome, error) {
 	return got, err
 }
 
-func (w *world) place(session engine.Secrets) engine.Place {
+func (w *sandbox) place(session engine.Secrets) engine.Place {
 	return engine.Place{Partition: w.partition, Store: w.store, Locker: w.locker, Secrets: session}
 }
 
-func (w *world) doDestroy(ctx context.Context, s step) (outcome, error) {
+func (w *sandbox) doDestroy(ctx context.Context, s step) (outcome, error) {
 	res, err := w.engine.Destroy(ctx, engine.DestroyRequest{Place: w.place(nil), Owner: w.owner(), Targets: s.Targets})
 	var got outcome
 	if res != nil {
@@ -188,7 +188,7 @@ func (w *world) doDestroy(ctx context.Context, s step) (outcome, error) {
 	return got, err
 }
 
-func (w *world) doRefresh(ctx context.Context, s step) (outcome, error) {
+func (w *sandbox) doRefresh(ctx context.Context, s step) (outcome, error) {
 	session, err := w.secrets.session(w.partition)
 	if err != nil {
 		return outcome{}, err
@@ -204,7 +204,7 @@ func (w *world) doRefresh(ctx context.Context, s step) (outcome, error) {
 	return outcome{drift: drift}, err
 }
 
-func (w *world) doImport(ctx context.Context, s step) (outcome, error) {
+func (w *sandbox) doImport(ctx context.Context, s step) (outcome, error) {
 	compilation, err := w.compiled(ctx, s)
 	if err != nil {
 		return outcome{}, err
@@ -222,7 +222,7 @@ func (w *world) doImport(ctx context.Context, s step) (outcome, error) {
 
 // changeFiles changes the working directory from outside; it deletes first, since a
 // folder may take a file's place.
-func (w *world) changeFiles(s step) error {
+func (w *sandbox) changeFiles(s step) error {
 	var write map[string]string
 	if len(s.Write) > 0 {
 		if err := json.Unmarshal(s.Write, &write); err != nil {

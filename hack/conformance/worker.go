@@ -18,8 +18,8 @@ import (
 // caseTimeout is what one case may take; they take milliseconds.
 const caseTimeout = 60 * time.Second
 
-// answers is the file descriptor for a worker's results, which leaves stdout and stderr to the engine.
-const answers = 3
+// resultsFD is the file descriptor for a worker's results, which leaves stdout and stderr to the engine.
+const resultsFD = 3
 
 // runAll runs cases in worker processes, so that a panic, a stack overflow or a hang
 // (no answer within timeout) is the failure of one case, and reports them in order.

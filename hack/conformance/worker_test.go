@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 // misbehave is a worker that does what the case's name says.
 func misbehave() {
 	lines := bufio.NewScanner(os.Stdin)
-	answer := json.NewEncoder(os.NewFile(answers, "answers"))
+	answer := json.NewEncoder(os.NewFile(resultsFD, "answers"))
 	for lines.Scan() {
 		switch filepath.Base(lines.Text()) {
 		case "panic":

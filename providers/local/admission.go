@@ -16,32 +16,32 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// room identifies the namespace and owner that a tenant's file is charged to.
-type room struct {
+// quotaScope identifies the namespace and owner that a tenant's file is charged to.
+type quotaScope struct {
 	tenants   tenants
 	namespace string
 	owner     string // the folder's name below the namespace's
 }
 
-func (r *room) root() string { return filepath.Join(r.tenants.dataRoot, r.namespace) }
+func (r *quotaScope) root() string { return filepath.Join(r.tenants.dataRoot, r.namespace) }
 
 // admit reserves space for a write of size bytes, if the namespace quota and the volume allow it. A write that needs no
 // additional space always passes. The caller must hold the owner's lock, and call settled whether or not the write
 // succeeds.
-func (p *place) admit(ctx context.Context, size int64) (settled func(), err error) {
-	if p.room == nil {
+func (p *location) admit(ctx context.Context, size int64) (settled func(), err error) {
+	if p.scope == nil {
 		return func() {}, nil
 	}
 	growth, err := p.growth(size)
 	if err != nil {
 		return nil, err
 	}
-	t := p.room.tenants
-	acc, closed, err := t.accounts.open(ctx, p.room.namespace)
+	t := p.scope.tenants
+	acc, closed, err := t.accounts.open(ctx, p.scope.namespace)
 	if err != nil {
 		return nil, err
 	}
-	full, err := t.full(acc, p.room, growth)
+	full, err := t.full(acc, p.scope, growth)
 	if err != nil || full != nil {
 		closed()
 		if err != nil {
@@ -51,31 +51,31 @@ func (p *place) admit(ctx context.Context, size int64) (settled func(), err erro
 	}
 	defer closed()
 	promised := max(growth.bytes, 0)
-	if before := t.accounts.promise(promised); growth.grows() {
+	if before := t.accounts.addReserved(promised); growth.grows() {
 		if err := t.aboveFloor(p, growth, before); err != nil {
-			t.accounts.promise(-promised)
+			t.accounts.addReserved(-promised)
 			return nil, err
 		}
 	}
-	most := larger(acc.owners[p.room.owner], acc.owners[p.room.owner].plus(growth))
-	acc.admits[p.room.owner] = most
-	acc.set(p.room.owner, most)
+	most := larger(acc.owners[p.scope.owner], acc.owners[p.scope.owner].plus(growth))
+	acc.admits[p.scope.owner] = most
+	acc.set(p.scope.owner, most)
 	return func() {
-		t.accounts.promise(-promised)
+		t.accounts.addReserved(-promised)
 		p.settle(ctx)
 	}, nil
 }
 
 // full returns nil if growth fits the namespace quota, and otherwise the usage of each owner. It rescans the namespace
 // before refusing.
-func (t tenants) full(acc *account, r *room, growth usage) (map[string]usage, error) {
+func (t tenants) full(acc *account, r *quotaScope, growth usage) (map[string]usage, error) {
 	fits := func() bool {
 		after := acc.total.plus(growth)
 		return (growth.bytes <= 0 || after.bytes <= t.quota.NamespaceBytes) &&
 			(growth.entries <= 0 || after.entries <= int64(t.quota.NamespaceFiles))
 	}
 	now := t.accounts.now()
-	if fresh := !acc.walked.IsZero() && now.Sub(acc.walked) < recount; fresh && fits() {
+	if fresh := !acc.walked.IsZero() && now.Sub(acc.walked) < rescanInterval; fresh && fits() {
 		return nil, nil
 	}
 	if err := acc.count(r.root(), now); err != nil {
@@ -89,31 +89,31 @@ func (t tenants) full(acc *account, r *room, growth usage) (map[string]usage, er
 
 // settle releases the owner's reservation and measures its actual usage. It ignores cancellation, which is safe because
 // the account is locked only for counting.
-func (p *place) settle(ctx context.Context) {
-	if p.room == nil {
+func (p *location) settle(ctx context.Context) {
+	if p.scope == nil {
 		return
 	}
-	acc, closed, err := p.room.tenants.accounts.open(context.WithoutCancel(ctx), p.room.namespace)
+	acc, closed, err := p.scope.tenants.accounts.open(context.WithoutCancel(ctx), p.scope.namespace)
 	if err != nil {
 		return
 	}
 	defer closed()
-	delete(acc.admits, p.room.owner)
+	delete(acc.admits, p.scope.owner)
 	found, err := measure(p.root)
 	if err != nil {
-		acc.walked = acc.walked.Add(-recount) // force a full scan next time
+		acc.walked = acc.walked.Add(-rescanInterval) // force a full scan next time
 		return
 	}
-	acc.set(p.room.owner, found)
+	acc.set(p.scope.owner, found)
 }
 
 // growth returns the additional usage if the file is written with size bytes.
-func (p *place) growth(size int64) (usage, error) {
-	grown := roomOf(size)
+func (p *location) growth(size int64) (usage, error) {
+	grown := fileUsage(size)
 	root, err := os.OpenRoot(p.root)
 	if errors.Is(err, fs.ErrNotExist) {
 		for range 1 + strings.Count(p.path, "/") { // the root and the folders on the way
-			grown = grown.plus(folderRoom)
+			grown = grown.plus(folderUsage)
 		}
 		return grown, nil
 	}
@@ -123,27 +123,27 @@ func (p *place) growth(size int64) (usage, error) {
 	defer root.Close()
 	old, err := root.Lstat(p.path)
 	if err == nil {
-		return grown.minus(roomOf(old.Size())), nil
+		return grown.minus(fileUsage(old.Size())), nil
 	}
 	for dir := path.Dir(p.path); dir != "."; dir = path.Dir(dir) {
 		if _, err := root.Lstat(dir); err == nil {
 			break
 		}
-		grown = grown.plus(folderRoom)
+		grown = grown.plus(folderUsage)
 	}
 	return grown, nil
 }
 
 // namespaceFull returns the error for an exceeded namespace quota. It gives the usage, the share of deleted Stacks, and
 // how to reclaim that share.
-func (p *place) namespaceFull(ctx context.Context, owners map[string]usage) error {
-	t := p.room.tenants
+func (p *location) namespaceFull(ctx context.Context, owners map[string]usage) error {
+	t := p.scope.tenants
 	var total usage
 	for _, u := range owners {
 		total = total.plus(u)
 	}
 	text := fmt.Sprintf("'%s' is not written: the files and folders of namespace '%s' take %s of %s and are %d of %d (--local-namespace-bytes, --local-namespace-files)",
-		shown(p.shown), p.room.namespace, sizeText(total.bytes), sizeText(t.quota.NamespaceBytes), total.entries, t.quota.NamespaceFiles)
+		shown(p.shown), p.scope.namespace, sizeText(total.bytes), sizeText(t.quota.NamespaceBytes), total.entries, t.quota.NamespaceFiles)
 	if t.orphans != nil {
 		text += p.leftByOrphans(ctx, owners)
 	}
@@ -151,8 +151,8 @@ func (p *place) namespaceFull(ctx context.Context, owners map[string]usage) erro
 }
 
 // leftByOrphans describes how much of a namespace's usage belongs to deleted Stacks.
-func (p *place) leftByOrphans(ctx context.Context, owners map[string]usage) string {
-	orphans, err := p.room.tenants.orphans(ctx, p.room.namespace, slices.Sorted(maps.Keys(owners)))
+func (p *location) leftByOrphans(ctx context.Context, owners map[string]usage) string {
+	orphans, err := p.scope.tenants.orphans(ctx, p.scope.namespace, slices.Sorted(maps.Keys(owners)))
 	switch {
 	case err != nil:
 		return "; how much of it deleted Stacks left is not known at the moment"

@@ -77,7 +77,7 @@ func (f files) writeFile(ctx context.Context, r *model.Request) (model.Outputs, 
 	if err != nil {
 		return nil, err
 	}
-	unlock, err := f.turn(ctx, r, at)
+	unlock, err := f.lockLocation(ctx, r, at)
 	if err != nil {
 		return nil, err
 	}
@@ -132,7 +132,7 @@ func (f files) deleteFile(ctx context.Context, r *model.Request) error {
 	if err != nil {
 		return ignoreMissing(err)
 	}
-	unlock, err := f.turn(ctx, r, at)
+	unlock, err := f.lockLocation(ctx, r, at)
 	if err != nil {
 		return err
 	}
@@ -152,7 +152,7 @@ func written(r *model.Request) bool { return r.Prior != nil && len(r.Prior.Outpu
 
 // locateRecorded locates a recorded path. If no write was ever confirmed, an invalid path yields fs.ErrNotExist,
 // because the create rejected it too.
-func (f files) locateRecorded(r *model.Request, path string) (*place, error) {
+func (f files) locateRecorded(r *model.Request, path string) (*location, error) {
 	at, err := f.policy.locate(r, path)
 	if err != nil && !written(r) && model.ClassOf(err) == model.ClassUser && !errors.Is(err, errOff) {
 		return nil, fs.ErrNotExist
@@ -160,10 +160,10 @@ func (f files) locateRecorded(r *model.Request, path string) (*place, error) {
 	return at, err
 }
 
-// turn takes the lock for writing or deleting at. The wait can be long when many files are written, so it checks the
+// lockLocation takes the lock for writing or deleting at. The wait can be long when many files are written, so it checks the
 // guard again afterwards.
-func (f files) turn(ctx context.Context, r *model.Request, at *place) (unlock func(), err error) {
-	unlock, err = f.locks.lock(ctx, at.shared())
+func (f files) lockLocation(ctx context.Context, r *model.Request, at *location) (unlock func(), err error) {
+	unlock, err = f.locks.lock(ctx, at.lockKey())
 	if err != nil {
 		return nil, err
 	}

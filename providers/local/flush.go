@@ -11,18 +11,18 @@ import (
 // in the meantime. The content of a file is flushed before its rename.
 type flusher struct {
 	mu       sync.Mutex
-	dirty    map[string]*place // one file for each directory that needs an fsync
+	dirty    map[string]*location // one file for each directory that needs an fsync
 	renames  int
 	flushing chan struct{} // closed when the flush under way ends; nil without one
 	flushed  int           // how many of the renames are durable
 	err      error         // sticky: after a failed fsync, a later success proves nothing
 }
 
-func (f *flusher) renamed(at *place) {
+func (f *flusher) renamed(at *location) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.dirty == nil {
-		f.dirty = map[string]*place{}
+		f.dirty = map[string]*location{}
 	}
 	f.dirty[at.root+"/"+path.Dir(at.path)] = at
 	f.renames++
@@ -51,14 +51,14 @@ func (f *flusher) flushDirty() {
 	f.dirty, f.flushing = nil, make(chan struct{})
 	f.mu.Unlock()
 	for _, at := range dirty {
-		err = cmp.Or(err, bare(at.flushFolder()))
+		err = cmp.Or(err, withoutHostPath(at.flushFolder()))
 	}
 	f.mu.Lock()
 	close(f.flushing)
 	f.flushed, f.err, f.flushing = renames, err, nil
 }
 
-func (p *place) flushFolder() error {
+func (p *location) flushFolder() error {
 	dir, err := p.folder()
 	if err != nil {
 		return ignoreMissing(err)

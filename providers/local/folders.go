@@ -33,7 +33,7 @@ func (f *Folders) Each(ctx context.Context, tell func(namespace, owner string, c
 	}
 	namespaces, err := os.ReadDir(f.tenants.dataRoot)
 	if err != nil {
-		return bare(ignoreMissing(err))
+		return withoutHostPath(ignoreMissing(err))
 	}
 	for _, namespace := range namespaces {
 		if err := ctx.Err(); err != nil {
@@ -44,15 +44,15 @@ func (f *Folders) Each(ctx context.Context, tell func(namespace, owner string, c
 		}
 		owners, err := os.ReadDir(filepath.Join(f.tenants.dataRoot, namespace.Name()))
 		if err := ignoreMissing(err); err != nil {
-			return bare(err)
+			return withoutHostPath(err)
 		}
 		for _, owner := range owners {
 			if !owner.IsDir() || !plainName(owner.Name()) {
 				continue
 			}
-			changed, err := changed(filepath.Join(f.tenants.dataRoot, namespace.Name(), owner.Name()))
+			changed, err := lastModified(filepath.Join(f.tenants.dataRoot, namespace.Name(), owner.Name()))
 			if err != nil {
-				return bare(err)
+				return withoutHostPath(err)
 			}
 			if err := tell(namespace.Name(), owner.Name(), changed); err != nil {
 				return err
@@ -62,8 +62,8 @@ func (f *Folders) Each(ctx context.Context, tell func(namespace, owner string, c
 	return nil
 }
 
-// changed returns the latest modification time in a directory tree.
-func changed(root string) (latest time.Time, err error) {
+// lastModified returns the latest modification time in a directory tree.
+func lastModified(root string) (latest time.Time, err error) {
 	err = filepath.WalkDir(root, func(_ string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return ignoreMissing(err)
@@ -87,7 +87,7 @@ func (f *Folders) Remove(ctx context.Context, namespace, owner string) (files in
 	if err != nil {
 		return 0, 0, err
 	}
-	at := &place{root: filepath.Join(f.tenants.dataRoot, folder), room: &room{f.tenants, namespace, owner}}
+	at := &location{root: filepath.Join(f.tenants.dataRoot, folder), scope: &quotaScope{f.tenants, namespace, owner}}
 	unlock, err := f.provider.locks.lock(ctx, at.root)
 	if err != nil {
 		return 0, 0, err
@@ -107,20 +107,20 @@ func (f *Folders) Remove(ctx context.Context, namespace, owner string) (files in
 		return nil
 	})
 	if err != nil {
-		return 0, 0, bare(err)
+		return 0, 0, withoutHostPath(err)
 	}
 	root, err := os.OpenRoot(f.tenants.dataRoot)
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, 0, nil
 	}
 	if err != nil {
-		return 0, 0, bare(err)
+		return 0, 0, withoutHostPath(err)
 	}
 	defer root.Close()
 	err = root.RemoveAll(folder)
 	at.settle(ctx)
 	if err != nil {
-		return 0, 0, bare(err)
+		return 0, 0, withoutHostPath(err)
 	}
 	return files, bytes, nil
 }

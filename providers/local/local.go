@@ -17,7 +17,7 @@ type Provider struct {
 }
 
 func newProvider(p policy, roots ...string) *Provider {
-	return &Provider{policy: p, schema: declared(roots), locks: newStripes()}
+	return &Provider{policy: p, schema: newSchema(roots), locks: newStripes()}
 }
 
 // policy decides which directory holds a node's files and which paths are allowed in it.
@@ -25,7 +25,7 @@ type policy interface {
 	// validate checks all File nodes of one plan. Their inputs may still contain markers.
 	validate(files []*model.Request) error
 	// locate validates a resolved path and returns its location.
-	locate(r *model.Request, path string) (*place, error)
+	locate(r *model.Request, path string) (*location, error)
 }
 
 // Schema returns the declaration of the types.
@@ -58,13 +58,13 @@ func failed(op string, r *model.Request, err error) error {
 		return nil
 	}
 	class := model.ClassOf(err)
-	e := model.Errorf(model.ProviderError, class, "local %s of '%s' failed: %w", op, r.Node.Type, bare(err))
+	e := model.Errorf(model.ProviderError, class, "local %s of '%s' failed: %w", op, r.Node.Type, withoutHostPath(err))
 	e.Op, e.ResourceType, e.NodeID = op, r.Node.Type, r.Node.ID
 	return e
 }
 
-// bare strips the host path from an error.
-func bare(err error) error {
+// withoutHostPath strips the host path from an error.
+func withoutHostPath(err error) error {
 	var path *fs.PathError
 	var link *os.LinkError
 	switch {

@@ -16,16 +16,16 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// place is the location of one file under a root directory, and the rules that apply there.
-type place struct {
-	root     string // absolute folder
-	path     string // relative to root, slashes, clean
-	shown    string // the path as the config gives it
-	quota    *Quota // nil = none
-	room     *room  // who is charged for it; nil = no accounting
-	keepMode bool   // an existing file keeps its mode
-	prune    bool   // a delete also removes emptied directories, including the root
-	makeRoot bool   // the root is made when something is written
+// location is the location of one file under a root directory, and the rules that apply there.
+type location struct {
+	root     string      // absolute folder
+	path     string      // relative to root, slashes, clean
+	shown    string      // the path as the config gives it
+	quota    *Quota      // nil = none
+	scope    *quotaScope // who is charged for it; nil = no accounting
+	keepMode bool        // an existing file keeps its mode
+	prune    bool        // a delete also removes emptied directories, including the root
+	makeRoot bool        // the root is made when something is written
 }
 
 const (
@@ -33,10 +33,10 @@ const (
 	fileMode   = 0o644
 )
 
-// shared returns the key that changes to the file must lock: the whole root if usage is counted or empty directories
+// lockKey returns the key that changes to the file must lock: the whole root if usage is counted or empty directories
 // are pruned, otherwise just the file.
-func (p *place) shared() string {
-	if p.quota != nil || p.room != nil || p.prune {
+func (p *location) lockKey() string {
+	if p.quota != nil || p.scope != nil || p.prune {
 		return p.root
 	}
 	return p.root + "/" + p.path
@@ -45,13 +45,13 @@ func (p *place) shared() string {
 // write replaces the file atomically. A crash leaves at most its temporary file, which the next write or delete removes
 // (6.3 rule 4). Every visible step goes through the guard. If the guard refuses, the temporary file is kept, because
 // the next lock holder may be writing one of the same name. The rename is durable once the directory is flushed.
-func (p *place) write(guard *model.Guard, content []byte) error {
+func (p *location) write(guard *model.Guard, content []byte) error {
 	if p.quota != nil {
 		if err := p.withinQuota(int64(len(content))); err != nil {
 			return err
 		}
 	}
-	dir, err := p.madeFolder(guard)
+	dir, err := p.ensureFolder(guard)
 	if err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func writeSynced(guard *model.Guard, dir *os.Root, name string, content []byte, 
 }
 
 // checksum returns the hex SHA-256 of the file; fs.ErrNotExist when there is none.
-func (p *place) checksum() (string, error) {
+func (p *location) checksum() (string, error) {
 	dir, err := p.folder()
 	if err != nil {
 		return "", err
@@ -118,7 +118,7 @@ func (p *place) checksum() (string, error) {
 		return "", err
 	}
 	if !os.SameFile(before, now) {
-		return "", p.inTheWay("changed while it was opened")
+		return "", p.obstructed("changed while it was opened")
 	}
 	h := sha256.New()
 	if _, err := io.Copy(h, f); err != nil {
@@ -129,13 +129,13 @@ func (p *place) checksum() (string, error) {
 
 // mayHold reports whether the file's state is consistent with an unconfirmed write of content. Writes are atomic, so
 // different content means a foreign file. It returns true if the file is missing or content is unknown.
-func (p *place) mayHold(content any) (bool, error) {
+func (p *location) mayHold(content any) (bool, error) {
 	sum, err := p.checksum()
 	text, known := content.(string)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return true, nil
-	case errors.Is(err, errInTheWay):
+	case errors.Is(err, errObstructed):
 		return false, nil
 	case err != nil:
 		return false, err
@@ -145,9 +145,9 @@ func (p *place) mayHold(content any) (bool, error) {
 
 // remove deletes the temporary file, the file itself if ours is set, and emptied directories if p.prune is set. A
 // missing file is not an error.
-func (p *place) remove(guard *model.Guard, ours bool) error {
+func (p *location) remove(guard *model.Guard, ours bool) error {
 	dir, err := p.folder()
-	if errors.Is(err, fs.ErrNotExist) || !ours && errors.Is(err, errInTheWay) {
+	if errors.Is(err, fs.ErrNotExist) || !ours && errors.Is(err, errObstructed) {
 		return nil
 	}
 	if err != nil {
@@ -180,7 +180,7 @@ func (p *place) remove(guard *model.Guard, ours bool) error {
 }
 
 // pruneFolders removes empty folders from the file's upwards, the root last.
-func (p *place) pruneFolders(guard *model.Guard) error {
+func (p *location) pruneFolders(guard *model.Guard) error {
 	root, err := os.OpenRoot(p.root)
 	if err != nil {
 		return ignoreMissing(err)
@@ -197,10 +197,10 @@ func (p *place) pruneFolders(guard *model.Guard) error {
 
 // folder opens the file's directory one element at a time and rejects symlinks, even one swapped in between the check
 // and the open. It returns fs.ErrNotExist if an element is missing or is a file.
-func (p *place) folder() (*os.Root, error) { return p.walk(nil) }
+func (p *location) folder() (*os.Root, error) { return p.walk(nil) }
 
-// madeFolder is like folder but creates missing directories.
-func (p *place) madeFolder(guard *model.Guard) (*os.Root, error) {
+// ensureFolder is like folder but creates missing directories.
+func (p *location) ensureFolder(guard *model.Guard) (*os.Root, error) {
 	mkdir := func(dir *os.Root, component string) error {
 		return guard.Do(func() error { return dir.Mkdir(component, folderMode) })
 	}
@@ -213,7 +213,7 @@ func (p *place) madeFolder(guard *model.Guard) (*os.Root, error) {
 }
 
 // walk opens the file's directory, calling mkdir, if not nil, for missing elements.
-func (p *place) walk(mkdir func(dir *os.Root, component string) error) (*os.Root, error) {
+func (p *location) walk(mkdir func(dir *os.Root, component string) error) (*os.Root, error) {
 	dir, err := os.OpenRoot(p.root)
 	if err != nil {
 		return nil, err
@@ -233,7 +233,7 @@ func (p *place) walk(mkdir func(dir *os.Root, component string) error) (*os.Root
 	return dir, nil
 }
 
-func (p *place) step(dir *os.Root, component string, mkdir func(dir *os.Root, component string) error) (*os.Root, error) {
+func (p *location) step(dir *os.Root, component string, mkdir func(dir *os.Root, component string) error) (*os.Root, error) {
 	seen, err := dir.Lstat(component)
 	if mkdir != nil && errors.Is(err, fs.ErrNotExist) {
 		if err := mkdir(dir, component); err != nil && !errors.Is(err, fs.ErrExist) {
@@ -250,9 +250,9 @@ func (p *place) step(dir *os.Root, component string, mkdir func(dir *os.Root, co
 	case err != nil:
 		return nil, err
 	case seen.Mode()&fs.ModeSymlink != 0:
-		return nil, p.inTheWay("leads through a link")
+		return nil, p.obstructed("leads through a link")
 	case !seen.IsDir() && mkdir != nil:
-		return nil, p.inTheWay("leads through '" + shown(component) + "', which is not a folder")
+		return nil, p.obstructed("leads through '" + shown(component) + "', which is not a folder")
 	case !seen.IsDir():
 		return nil, fs.ErrNotExist
 	}
@@ -262,7 +262,7 @@ func (p *place) step(dir *os.Root, component string, mkdir func(dir *os.Root, co
 	}
 	opened, err := next.Stat(".")
 	if err == nil && !os.SameFile(seen, opened) {
-		err = p.inTheWay("changed while it was opened")
+		err = p.obstructed("changed while it was opened")
 	}
 	if err != nil {
 		_ = next.Close()
@@ -272,7 +272,7 @@ func (p *place) step(dir *os.Root, component string, mkdir func(dir *os.Root, co
 }
 
 // lstat returns the file's info, and fails if it is not a regular file.
-func (p *place) lstat(dir *os.Root, name string) (fs.FileInfo, error) {
+func (p *location) lstat(dir *os.Root, name string) (fs.FileInfo, error) {
 	info, err := dir.Lstat(name)
 	if err != nil {
 		return nil, err
@@ -281,16 +281,16 @@ func (p *place) lstat(dir *os.Root, name string) (fs.FileInfo, error) {
 	case mode.IsRegular():
 		return info, nil
 	case mode&fs.ModeSymlink != 0:
-		return nil, p.inTheWay("is a link")
+		return nil, p.obstructed("is a link")
 	case mode.IsDir():
-		return nil, p.inTheWay("is a folder")
+		return nil, p.obstructed("is a folder")
 	default:
-		return nil, p.inTheWay("is a device, a pipe or a socket")
+		return nil, p.obstructed("is a device, a pipe or a socket")
 	}
 }
 
 // withinQuota checks that writing size bytes keeps the owner within its quota.
-func (p *place) withinQuota(size int64) error {
+func (p *location) withinQuota(size int64) error {
 	if size > p.quota.FileBytes {
 		return refuse("'%s' has %d bytes, more than the %d allowed for a file", shown(p.shown), size, p.quota.FileBytes)
 	}
@@ -325,13 +325,13 @@ func (p *place) withinQuota(size int64) error {
 	return nil
 }
 
-var errInTheWay = errors.New("something else is in the file's way")
+var errObstructed = errors.New("something else is in the file's way")
 
-// inTheWay returns the error for an obstructed path. It is transient because the obstacle can be removed without a
+// obstructed returns the error for an obstructed path. It is transient because the obstacle can be removed without a
 // config change.
-func (p *place) inTheWay(what string) error {
+func (p *location) obstructed(what string) error {
 	e := model.Errorf(model.ProviderError, model.ClassTransient, "path '%s' %s", shown(p.shown), what)
-	e.Cause = errInTheWay
+	e.Cause = errObstructed
 	return e
 }
 
@@ -343,7 +343,7 @@ const (
 
 // temporary returns the name of the file's temporary file. It is deterministic, so that one left by a crash is found
 // again.
-func (p *place) temporary() string {
+func (p *location) temporary() string {
 	sum := sha256.Sum256([]byte(p.path))
 	return temporaryPrefix + hex.EncodeToString(sum[:])[:temporaryDigits] + temporarySuffix
 }

@@ -31,7 +31,7 @@ type project struct {
 
 func (p project) validate([]*model.Request) error { return nil }
 
-func (p project) locate(_ *model.Request, path string) (*place, error) {
+func (p project) locate(_ *model.Request, path string) (*location, error) {
 	if path == "" || strings.ContainsRune(path, 0) {
 		return nil, refuse("path '%s' is empty or holds a NUL character", shown(path))
 	}
@@ -46,5 +46,5 @@ func (p project) locate(_ *model.Request, path string) (*place, error) {
 		return nil, refuse("path '%s' is reserved, since the project keeps '%s' for itself; "+
 			"give the file another path, or take its node off the state if one is recorded there", shown(path), shown(own))
 	}
-	return &place{root: p.roots[0], path: rel, shown: path, keepMode: true}, nil
+	return &location{root: p.roots[0], path: rel, shown: path, keepMode: true}, nil
 }

@@ -24,7 +24,7 @@ func (p *project) reserve(all []Reserved) {
 		if !filepath.IsAbs(full) {
 			full = filepath.Join(p.roots[0], full)
 		}
-		for _, name := range []string{full, followed(full, maxLinks)} {
+		for _, name := range []string{full, resolveSymlinks(full, maxLinks)} {
 			p.reserveOne(name)
 			for _, suffix := range r.Beside {
 				p.reserveOne(name + suffix)
@@ -52,8 +52,8 @@ func (p project) reservedFor(rel string) (own string, found bool) {
 // maxLinks is the maximum number of dangling symlinks to follow.
 const maxLinks = 40
 
-// followed resolves the symlinks in an absolute path, even if the target does not exist yet.
-func followed(full string, links int) string {
+// resolveSymlinks resolves the symlinks in an absolute path, even if the target does not exist yet.
+func resolveSymlinks(full string, links int) string {
 	if target, err := filepath.EvalSymlinks(full); err == nil {
 		return target
 	}
@@ -64,12 +64,12 @@ func followed(full string, links int) string {
 	target, err := os.Readlink(full)
 	switch {
 	case err != nil:
-		return filepath.Join(followed(dir, links), filepath.Base(full))
+		return filepath.Join(resolveSymlinks(dir, links), filepath.Base(full))
 	case filepath.IsAbs(target):
-		return followed(target, links-1)
+		return resolveSymlinks(target, links-1)
 	}
 	if behind, err := filepath.EvalSymlinks(dir); err == nil {
 		dir = behind
 	}
-	return followed(filepath.Join(dir, target), links-1)
+	return resolveSymlinks(filepath.Join(dir, target), links-1)
 }

@@ -12,9 +12,9 @@ const (
 	fieldChecksum = "checksum"
 )
 
-// declared returns the provider's schema (providers.md 2.26 to 2.28). roots lists the directories that absolute paths
+// newSchema returns the provider's schema (providers.md 2.26 to 2.28). roots lists the directories that absolute paths
 // may point into; tenants have none.
-func declared(roots []string) *model.ProviderSchema {
+func newSchema(roots []string) *model.ProviderSchema {
 	text := model.FieldType{Kind: model.KindString}
 	return &model.ProviderSchema{
 		Name:    "local",

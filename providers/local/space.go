@@ -31,7 +31,7 @@ func floorOf(s Space, given int64) usage {
 
 // aboveFloor rejects growth that would leave less free space than the floor. ahead is the number of bytes reserved by
 // other writes.
-func (t tenants) aboveFloor(p *place, growth usage, ahead int64) error {
+func (t tenants) aboveFloor(p *location, growth usage, ahead int64) error {
 	s, err := t.space(t.dataRoot)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil // the data root does not exist yet

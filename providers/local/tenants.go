@@ -124,11 +124,11 @@ func (t tenants) validate(files []*model.Request) error {
 		}
 		taken[p] = r
 	}
-	return prefixes(taken)
+	return checkPathConflicts(taken)
 }
 
-// prefixes rejects a file whose path is a parent directory of another.
-func prefixes(taken map[string]*model.Request) error {
+// checkPathConflicts rejects a file whose path is a parent directory of another.
+func checkPathConflicts(taken map[string]*model.Request) error {
 	paths := make([]string, 0, len(taken))
 	for p := range taken {
 		paths = append(paths, p)
@@ -144,7 +144,7 @@ func prefixes(taken map[string]*model.Request) error {
 	return nil
 }
 
-func (t tenants) locate(r *model.Request, p string) (*place, error) {
+func (t tenants) locate(r *model.Request, p string) (*location, error) {
 	if t.dataRoot == "" {
 		return nil, errOff
 	}
@@ -155,8 +155,8 @@ func (t tenants) locate(r *model.Request, p string) (*place, error) {
 	if err := checkPath(p); err != nil {
 		return nil, err
 	}
-	return &place{root: filepath.Join(t.dataRoot, owner), path: p, shown: p, quota: &t.quota, prune: true, makeRoot: true,
-		room: &room{t, r.Owner.Namespace, r.Owner.Partition}}, nil
+	return &location{root: filepath.Join(t.dataRoot, owner), path: p, shown: p, quota: &t.quota, prune: true, makeRoot: true,
+		scope: &quotaScope{t, r.Owner.Namespace, r.Owner.Partition}}, nil
 }
 
 var errOff = refuse("local files are switched off in this installation: the operator runs without a local data root; ask the platform team for one (--local-data-root)")

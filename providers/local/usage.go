@@ -28,15 +28,15 @@ func (u usage) grows() bool { return u.bytes > 0 || u.entries > 0 }
 // the volume with directories and tiny files.
 const block = 4 << 10
 
-func roomOf(size int64) usage {
+func fileUsage(size int64) usage {
 	return usage{bytes: (size + block - 1) / block * block, entries: 1}
 }
 
-var folderRoom = usage{bytes: block, entries: 1}
+var folderUsage = usage{bytes: block, entries: 1}
 
 // accounts tracks the disk usage of each namespace below the data root, including deleted owners. A namespace is
 // scanned on its first write; after that, each write or delete updates its owner's entry. Writes of other processes are
-// picked up by a new scan, which runs before any refusal and once the last scan is older than recount.
+// picked up by a new scan, which runs before any refusal and once the last scan is older than rescanInterval.
 type accounts struct {
 	now func() time.Time
 
@@ -45,8 +45,8 @@ type accounts struct {
 	ahead      int64 // bytes that were admitted and are not written yet, of all namespaces
 }
 
-// recount is how long an account is trusted without a new scan.
-const recount = 10 * time.Minute
+// rescanInterval is how long an account is trusted without a new scan.
+const rescanInterval = 10 * time.Minute
 
 // account is the usage of one namespace. token is a cancellable lock on the other fields.
 type account struct {
@@ -77,8 +77,8 @@ func (a *accounts) open(ctx context.Context, namespace string) (acc *account, cl
 	}
 }
 
-// promise adjusts the number of bytes that are admitted but not yet written, and returns the previous number.
-func (a *accounts) promise(bytes int64) (before int64) {
+// addReserved adjusts the number of bytes that are admitted but not yet written, and returns the previous number.
+func (a *accounts) addReserved(bytes int64) (before int64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	before = a.ahead
@@ -133,7 +133,7 @@ func measure(root string) (usage, error) {
 		case err != nil:
 			return err
 		case entry.IsDir():
-			u = u.plus(folderRoom)
+			u = u.plus(folderUsage)
 			return nil
 		case temporary(filepath.Base(name)):
 			return nil
@@ -142,7 +142,7 @@ func measure(root string) (usage, error) {
 		if err != nil {
 			return ignoreMissing(err)
 		}
-		u = u.plus(roomOf(info.Size()))
+		u = u.plus(fileUsage(info.Size()))
 		return nil
 	})
 	return u, err

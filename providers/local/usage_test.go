@@ -175,7 +175,7 @@ func TestNamespaceQuotaCountsWhatIsLeft(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(foreign, "a"), make([]byte, 8*block), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	now = now.Add(recount)
+	now = now.Add(rescanInterval)
 	if err := create(p, "ns/lives", "d", "x"); err == nil {
 		t.Error("what another process wrote is never counted")
 	}

@@ -36,19 +36,19 @@ func (p *Provider) Validate(context.Context, []*model.Request) error { return ni
 // Open needs neither settings nor credentials.
 func (p *Provider) Open(context.Context, model.Settings, model.Credentials, model.Owner) (*model.Session, error) {
 	return &model.Session{Types: map[string]model.Operations{
-		typeUUID:      drawn(p.uuid),
-		typePassword:  drawn(p.password),
-		typeID:        drawn(p.id),
-		typeTimestamp: drawn(p.timestamp),
+		typeUUID:      generateFunc(p.uuid),
+		typePassword:  generateFunc(p.password),
+		typeID:        generateFunc(p.id),
+		typeTimestamp: generateFunc(p.timestamp),
 	}}, nil
 }
 
-// drawn implements model.Operations with a function that generates the value.
-type drawn func(r *model.Request) (string, error)
+// generateFunc implements model.Operations with a function that generates the value.
+type generateFunc func(r *model.Request) (string, error)
 
 // Create generates a new result, even if an earlier attempt or the old half of a replace recorded one. Nothing can
 // depend on that one any more.
-func (draw drawn) Create(_ context.Context, r *model.Request) (model.Outputs, error) {
+func (draw generateFunc) Create(_ context.Context, r *model.Request) (model.Outputs, error) {
 	if err := r.Guard.Check(); err != nil {
 		return nil, err
 	}
@@ -60,7 +60,7 @@ func (draw drawn) Create(_ context.Context, r *model.Request) (model.Outputs, er
 }
 
 // Read returns the recorded result. The value exists only in state, so without a result it does not exist.
-func (drawn) Read(_ context.Context, r *model.Request) (model.Observed, bool, error) {
+func (generateFunc) Read(_ context.Context, r *model.Request) (model.Observed, bool, error) {
 	result, ok := recorded(r)
 	if !ok {
 		return nil, false, nil
@@ -69,7 +69,7 @@ func (drawn) Read(_ context.Context, r *model.Request) (model.Observed, bool, er
 }
 
 // Update keeps the recorded result; no input is mutable.
-func (drawn) Update(_ context.Context, r *model.Request) (model.Outputs, error) {
+func (generateFunc) Update(_ context.Context, r *model.Request) (model.Outputs, error) {
 	if err := r.Guard.Check(); err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func (drawn) Update(_ context.Context, r *model.Request) (model.Outputs, error) 
 }
 
 // Delete has nothing to remove.
-func (drawn) Delete(_ context.Context, r *model.Request) error { return r.Guard.Check() }
+func (generateFunc) Delete(_ context.Context, r *model.Request) error { return r.Guard.Check() }
 
 func (p *Provider) uuid(*model.Request) (string, error) {
 	id, err := uuid.NewRandomFromReader(p.source)
