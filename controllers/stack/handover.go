@@ -40,7 +40,7 @@ func resumedApproval(current, next *state.PlanRecord, given string) string {
 	}
 	switch current.Status {
 	case state.PlanApplyFailed:
-		if current.Reason == handedOver && state.PlanHash(current.Body) == current.Hash && plan.Within(next.Body, current.Body) {
+		if current.Reason == handedOver && state.PlanHash(current.Body) == current.Hash && plan.IsSubset(next.Body, current.Body) {
 			return approved
 		}
 	case state.PlanPlanned: // by an operator that ended before it began

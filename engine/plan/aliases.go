@@ -81,7 +81,7 @@ func (m *migration) rehashDeclared(c *ir.Compilation) error {
 	hashes := c.Hashes
 	for id, hash := range former {
 		if row := m.after.Rows[id]; row != nil && row.InputHash == hash && hash != hashes[id] {
-			m.change(id).InputHash = hashes[id]
+			m.mutableRow(id).InputHash = hashes[id]
 		}
 	}
 	return nil

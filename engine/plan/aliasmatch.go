@@ -24,11 +24,11 @@ func aliasMoves(doc *ir.Document, snapshot *state.Snapshot) (map[string]string, 
 			}
 		}
 	}
-	if err := r.circles(); err != nil {
+	if err := r.checkCycles(); err != nil {
 		return nil, err
 	}
 	for _, old := range slices.Sorted(maps.Keys(r.moves)) {
-		if err := r.leaves(old); err != nil {
+		if err := r.checkVacated(old); err != nil {
 			return nil, err
 		}
 	}
@@ -79,8 +79,8 @@ func (r *renames) follow(n *ir.Node) error {
 	return nil
 }
 
-// circles refuses recorded nodes that take each other's names: none of them is free.
-func (r *renames) circles() error {
+// checkCycles refuses recorded nodes that take each other's names: none of them is free.
+func (r *renames) checkCycles() error {
 	settled := map[string]bool{}
 	for i := range r.doc.Nodes {
 		if len(r.doc.Nodes[i].Aliases) == 0 {
@@ -103,10 +103,10 @@ func (r *renames) circles() error {
 	return nil
 }
 
-// leaves refuses to take the row from a node that is still declared and gets no other one,
+// checkVacated refuses to take the row from a node that is still declared and gets no other one,
 // unless the row shows whose it is: it is what the renamed node declares, and not what the
 // other one does, as after a rename that nobody recorded because nothing else was to be done.
-func (r *renames) leaves(old string) error {
+func (r *renames) checkVacated(old string) error {
 	stays, to := r.doc.Node(old), r.moves[old]
 	if stays == nil || r.moves[r.former(stays)] == old {
 		return nil

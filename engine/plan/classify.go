@@ -34,17 +34,17 @@ func changedFields(n *ir.Node, row *state.Row) []string {
 func (d *differ) classify(c *candidate, moved func(id string) bool) verdict {
 	fields := slices.Clone(c.own)
 	if moved != nil {
-		fields = append(fields, attributed(c.node, moved)...)
+		fields = append(fields, fieldsReading(c.node, moved)...)
 	}
 	var known []string
-	for _, field := range c.consumed.moved {
+	for _, field := range c.refs.moved {
 		if d.keepsOutputs(c, field, moved != nil) {
 			known = append(known, field)
 		}
 	}
 	fields = append(fields, known...)
 	if len(fields) == 0 && c.row.InputHash != "" && c.row.InputHash != c.hash {
-		for _, field := range c.consumed.unrecorded {
+		for _, field := range c.refs.unrecorded {
 			if d.keepsOutputs(c, field, moved != nil) {
 				fields = append(fields, field)
 			}
@@ -64,8 +64,8 @@ func (d *differ) classify(c *candidate, moved func(id string) bool) verdict {
 	return v
 }
 
-// attributed lists the fields that read from a moved upstream, ignored ones excepted.
-func attributed(n *ir.Node, moved func(id string) bool) []string {
+// fieldsReading lists the fields that read from a moved upstream, ignored ones excepted.
+func fieldsReading(n *ir.Node, moved func(id string) bool) []string {
 	if !slices.ContainsFunc(n.Dependencies, moved) {
 		return nil
 	}

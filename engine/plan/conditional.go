@@ -8,9 +8,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Judgement decides, once everything that a node depends on is done, whether its
+// ReplaceCheck decides, once everything that a node depends on is done, whether its
 // conditional replace is needed (DF-20).
-type Judgement struct {
+type ReplaceCheck struct {
 	Schemas *model.Schemas
 	Digests SecretDigests // compares salted digests; nil = there is no install key
 	Before  Values        // what was recorded when the run started
@@ -20,7 +20,7 @@ type Judgement struct {
 // Decide is what the change comes to, with the fields that really differ, sorted: a
 // Replace as planned, an Update of mutable fields, or a Noop that only moves the row on.
 // It calls nobody. A row that is marked for a look never comes to a noop.
-func (j Judgement) Decide(c *Change) (action Action, fields []string, err error) {
+func (j ReplaceCheck) Decide(c *Change) (action Action, fields []string, err error) {
 	for _, field := range c.fields() {
 		differs, err := j.differs(c, field)
 		if err != nil {
@@ -56,7 +56,7 @@ func (c *Change) fields() []string {
 // differs compares what a field gives now with what the row was written with: by the
 // digest that it records, else by what its recorded property gave when the run started.
 // Handles of secrets and of others' outputs compare as they are written.
-func (j Judgement) differs(c *Change, field string) (bool, error) {
+func (j ReplaceCheck) differs(c *Change, field string) (bool, error) {
 	want, desired := c.Desired.Properties[field]
 	have, recorded := c.Prior.Properties[field]
 	if !desired || !recorded {

@@ -48,7 +48,7 @@ func TestJudgement(t *testing.T) {
 			if tc.row != nil {
 				tc.row(row)
 			}
-			action, fields, err := plan.Judgement{Schemas: testSchemas(t), Before: gave(tc.before), Now: gave(tc.now)}.Decide(
+			action, fields, err := plan.ReplaceCheck{Schemas: testSchemas(t), Before: gave(tc.before), Now: gave(tc.now)}.Decide(
 				&plan.Change{NodeID: netID, Action: plan.Replace, Desired: desired, Prior: row, Conditional: true})
 			if tc.fails {
 				if err == nil {

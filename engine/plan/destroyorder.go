@@ -11,7 +11,7 @@ func (p *Plan) EarlyDestroys() map[string]*Change {
 	var frontier []string
 	for i := range p.Changes {
 		c := &p.Changes[i]
-		if c.Action == Replace && !c.CreateBeforeDestroy && len(c.goingHalves()) > 0 {
+		if c.Action == Replace && !c.CreateBeforeDestroy && len(c.priorRows()) > 0 {
 			frontier = append(frontier, c.NodeID)
 		}
 	}
@@ -22,7 +22,7 @@ func (p *Plan) EarlyDestroys() map[string]*Change {
 	dependents := map[string][]*Change{}
 	for i := range p.Changes {
 		c := &p.Changes[i]
-		if !c.goesForCertain() {
+		if !c.certainlyDestroys() {
 			continue
 		}
 		for _, up := range c.recordedEdges() {
@@ -44,8 +44,8 @@ func (p *Plan) EarlyDestroys() map[string]*Change {
 	return early
 }
 
-// goesForCertain reports whether what is recorded goes in the run, whatever comes out on
+// certainlyDestroys reports whether what is recorded goes in the run, whatever comes out on
 // the way, and before anything is made.
-func (c *Change) goesForCertain() bool {
+func (c *Change) certainlyDestroys() bool {
 	return c.Action == Delete || c.Action == Replace && !c.Conditional && !c.CreateBeforeDestroy
 }

@@ -54,18 +54,18 @@ type candidate struct {
 
 // work is what is known of a candidate that does not simply stay as it is.
 type work struct {
-	hash     string
-	schema   *model.ResourceType // nil: unknown type (DF-9)
-	own      []string            // fields that differ by themselves (DF-4), sorted
-	consumed consumed            // what its references give now (DF-11a)
-	first    Action              // of the first pass, forced replaces included
-	verdict  verdict             // of the last pass so far
-	stale    bool                // depends on something that is made anew (DF-12)
-	reached  bool                // reads something that follows a value which moved earlier
-	rotated  bool                // holds a secret that is not the recorded one (PL-5)
-	named    bool                // to be replaced on demand
-	forced   bool                // for no other reason
-	pending  *state.PendingDestroy
+	hash      string
+	schema    *model.ResourceType // nil: unknown type (DF-9)
+	own       []string            // fields that differ by themselves (DF-4), sorted
+	refs      refChanges          // what its references give now (DF-11a)
+	first     Action              // of the first pass, forced replaces included
+	verdict   verdict             // of the last pass so far
+	stale     bool                // depends on something that is made anew (DF-12)
+	indirect  bool                // reads something that follows a value which moved earlier
+	rotated   bool                // holds a secret that is not the recorded one (PL-5)
+	requested bool                // to be replaced on demand
+	forced    bool                // for no other reason
+	pending   *state.PendingDestroy
 }
 
 type verdict struct {
@@ -78,11 +78,11 @@ type verdict struct {
 // newDiffer makes the first pass (the ladder, engine.md 2.2): every node by itself, its
 // upstreams taken to stay as they are.
 func newDiffer(in DiffInput) (*differ, error) {
-	var key keyless
+	var key missingKeyTracker
 	if in.Unsealer != nil {
 		key.Unsealer, in.Unsealer = in.Unsealer, &key
 	}
-	d := &differ{in: in, values: markStackOutputs(recorded(in.Snapshot, in.Unsealer))}
+	d := &differ{in: in, values: markStackOutputs(recordedValues(in.Snapshot, in.Unsealer))}
 	if in.Document == nil {
 		return d, nil
 	}
@@ -95,7 +95,7 @@ func newDiffer(in DiffInput) (*differ, error) {
 		if c.row != nil && c.row.Kind != "" && c.node.Kind != "" && c.row.Kind != c.node.Kind {
 			flipped = append(flipped, c.node.ID)
 		}
-		if err := d.ladder(c); err != nil {
+		if err := d.firstPass(c); err != nil {
 			return nil, err
 		}
 	}
@@ -142,7 +142,7 @@ func kindFlip(ids []string) error {
 		model.Listed(ids, ", "))
 }
 
-func (d *differ) ladder(c *candidate) error {
+func (d *differ) firstPass(c *candidate) error {
 	id := c.node.ID
 	pending := d.in.Snapshot.Pending[id]
 	switch {
@@ -155,16 +155,16 @@ func (d *differ) ladder(c *candidate) error {
 		d.examine(c)
 		c.decide(verdict{action: Create})
 	case c.row.InputHash == d.in.Hashes[id]:
-		moved, err := d.consumedByEqual(c)
+		moved, err := d.refChangesSameHash(c)
 		if err != nil || len(moved) == 0 {
 			return err
 		}
-		d.examine(c).consumed.moved = moved
+		d.examine(c).refs.moved = moved
 		c.decide(d.classify(c, nil))
 	default:
 		d.examine(c).own = changedFields(c.node, c.row)
 		var err error
-		if c.consumed, err = d.consumedByChanged(c); err != nil {
+		if c.refs, err = d.refChangesNewHash(c); err != nil {
 			return err
 		}
 		c.decide(d.classify(c, nil))
@@ -193,7 +193,7 @@ func (d *differ) force(c *candidate) {
 		return
 	}
 	d.examine(c)
-	c.named = true
+	c.requested = true
 	switch {
 	case c.verdict.action == Replace:
 		c.verdict.conditional = false
@@ -227,29 +227,29 @@ func (d *differ) secondPass() {
 		c := &d.desired[place]
 		stale := false
 		for _, dep := range d.in.Graph.DepsAt(place) {
-			stale = stale || d.desired[dep].isStale() || d.desired[dep].remade()
+			stale = stale || d.desired[dep].isStale() || d.desired[dep].recreated()
 		}
 		if stale {
 			d.examine(c).stale = true
 		}
-		if d.isReached(c) {
-			d.examine(c).reached = true
+		if d.readsHiddenChange(c) {
+			d.examine(c).indirect = true
 		}
 		switch {
 		case c.work == nil, c.pending != nil, c.forced, c.verdict.action == Create:
-		case c.verdict.action == Noop && !c.stale && !c.reached:
+		case c.verdict.action == Noop && !c.stale && !c.indirect:
 		default:
-			c.verdict = d.classify(c, d.moves(c))
-			if c.named {
-				c.insist()
+			c.verdict = d.classify(c, d.changingUpstreams(c))
+			if c.requested {
+				c.keepForced()
 			}
 		}
 	}
 }
 
-// insist keeps a replace that was asked for from becoming less because an upstream
+// keepForced keeps a replace that was asked for from becoming less because an upstream
 // changes as well: what it was to replace is replaced, for certain.
-func (c *candidate) insist() {
+func (c *candidate) keepForced() {
 	if c.verdict.action != Replace {
 		c.forced = true
 		c.verdict = verdict{action: Replace, fields: []string{forcedField}}
@@ -259,35 +259,35 @@ func (c *candidate) insist() {
 
 func (c *candidate) isStale() bool { return c.work != nil && c.stale }
 
-// remade: the node gets a new physical identity.
-func (c *candidate) remade() bool {
+// recreated: the node gets a new physical identity.
+func (c *candidate) recreated() bool {
 	return c.work != nil && (c.verdict.action == Create || c.verdict.action == Replace)
 }
 
 // changesOutputs: the node may have other outputs after this run (DF-7).
 func (c *candidate) changesOutputs() bool {
-	return c.work != nil && (c.first != Noop || c.stale || c.reached)
+	return c.work != nil && (c.first != Noop || c.stale || c.indirect)
 }
 
-// isReached reports whether a node reads what follows a value that moved in an earlier run,
+// readsHiddenChange reports whether a node reads what follows a value that moved in an earlier run,
 // which did not get that far: the hashes do not tell of it, and one run must do (DF-15).
-func (d *differ) isReached(c *candidate) bool {
-	return c.row != nil && len(attributed(c.node, func(id string) bool {
+func (d *differ) readsHiddenChange(c *candidate) bool {
+	return c.row != nil && len(fieldsReading(c.node, func(id string) bool {
 		up := d.find(id)
-		return up != nil && up != c && up.follows()
+		return up != nil && up != c && up.changesWithoutHash()
 	})) > 0
 }
 
-// follows: a value that moved earlier makes the node change although its hash is the desired
+// changesWithoutHash: a value that moved earlier makes the node change although its hash is the desired
 // one (DF-11a), or was until that change began; or a secret that rotated does (PL-5a), of which
 // no hash tells either; or it reads what follows.
-func (c *candidate) follows() bool {
-	return c.work != nil && (c.reached || c.rotated || len(c.consumed.moved) > 0 && (c.row.InputHash == c.hash || c.row.InputHash == ""))
+func (c *candidate) changesWithoutHash() bool {
+	return c.work != nil && (c.indirect || c.rotated || len(c.refs.moved) > 0 && (c.row.InputHash == c.hash || c.row.InputHash == ""))
 }
 
-// moves says which upstreams of c count as moved (DF-7). A poisoned row is not
+// changingUpstreams says which upstreams of c count as moved (DF-7). A poisoned row is not
 // replaced for an upstream that keeps its identity.
-func (d *differ) moves(c *candidate) func(id string) bool {
+func (d *differ) changingUpstreams(c *candidate) func(id string) bool {
 	poisoned := c.row.InputHash == ""
 	return func(id string) bool {
 		up := d.find(id)
@@ -295,7 +295,7 @@ func (d *differ) moves(c *candidate) func(id string) bool {
 		case up == nil || up == c:
 			return false
 		case poisoned:
-			return up.remade()
+			return up.recreated()
 		default:
 			return up.changesOutputs()
 		}
@@ -347,7 +347,7 @@ func (c *candidate) change(out *Change, hashes map[string]string) {
 		out.CreateBeforeDestroy = c.pending != nil && c.pending.Mode == state.CreateBeforeDestroy
 	}
 	if out.Action == Noop || out.Action == Update {
-		out.Desired = kept(c.node, c.row)
+		out.Desired = withIgnoredFields(c.node, c.row)
 	}
 	out.StateOnly = out.Action == Noop && c.row.PreventDestroy != c.node.PreventDestroy
 }

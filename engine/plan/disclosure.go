@@ -26,18 +26,18 @@ func (d Disclosure) withholds() bool { return d != "" && d != DiscloseAll }
 
 // publicFields is Fields of a declared node, as far as d discloses them; "" withholds nothing.
 func (p *Plan) publicFields(c *Change, d Disclosure) (changes []FieldChange, omitted int) {
-	return p.fieldsInto(&places{tells: p.tellsSecret, public: d, schema: schemaOf(p.schemas, c.Desired.Type)}, c)
+	return p.fieldsInto(&valueDiff{isSecret: p.isSecret, public: d, schema: schemaOf(p.schemas, c.Desired.Type)}, c)
 }
 
 // conceals reports whether a published plan hides a whole field because a part of one side is
 // secret: the other side may hold the same secret as a literal, under any key or index.
-func (w *places) conceals(before, after side) bool {
-	return w.public != "" && (covert(before.value) || covert(after.value) || w.tells(before.value) || w.tells(after.value))
+func (w *valueDiff) conceals(before, after side) bool {
+	return w.public != "" && (holdsSecretOrSealed(before.value) || holdsSecretOrSealed(after.value) || w.isSecret(before.value) || w.isSecret(after.value))
 }
 
 // opaque reports whether a digest stands for the whole value of a field. It does for a field
 // that the schema no longer declares.
-func (w *places) opaque(field string) bool {
+func (w *valueDiff) opaque(field string) bool {
 	if !w.public.withholds() {
 		return false
 	}
@@ -49,7 +49,7 @@ func (w *places) opaque(field string) bool {
 }
 
 // masked is the value of a printable field with digests in place of its opaque members.
-func (w *places) masked(field string, v any) any {
+func (w *valueDiff) masked(field string, v any) any {
 	if !w.public.withholds() || w.opaque(field) {
 		return v
 	}
@@ -60,7 +60,7 @@ func mask(t *model.FieldType, v any) any {
 	if t.Elem == nil && t.Nested == nil {
 		return v
 	}
-	if value, ok := folded(v); ok {
+	if value, ok := foldConstants(v); ok {
 		v = value
 	}
 	if items, ok := v.([]any); ok && t.Elem != nil {
@@ -70,7 +70,7 @@ func mask(t *model.FieldType, v any) any {
 		}
 		return out
 	}
-	members, ok := object(shownSide(v))
+	members, ok := object(sideOf(v))
 	if !ok {
 		return v
 	}
@@ -86,7 +86,7 @@ func mask(t *model.FieldType, v any) any {
 		switch value := members[f.Name]; {
 		case blank(value):
 		case f.Opaque:
-			out[f.Name] = veiled(value)
+			out[f.Name] = formatDigest(value)
 		default:
 			out[f.Name] = mask(&f.Type, value)
 		}

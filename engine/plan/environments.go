@@ -152,7 +152,7 @@ func recordedOf(envs []string, snapshot *state.Snapshot) (ids []string, err erro
 		if !found[env] {
 			known := slices.Sorted(maps.Keys(found))
 			err := model.Errorf(model.TargetError, model.ClassUser,
-				"nothing is recorded of the environment '%s'; there is something of %s", printable(env), named(known))
+				"nothing is recorded of the environment '%s'; there is something of %s", printable(env), joinNames(known))
 			err.Hint = model.DidYouMean(env, known)
 			return nil, err
 		}

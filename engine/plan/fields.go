@@ -26,29 +26,29 @@ type FieldChange struct {
 	opaque     bool // both sides are shown as digests
 }
 
-// maxPlaces is how many places of one node are told apart.
-const maxPlaces = 1000
+// maxFieldChanges is how many places of one node are told apart.
+const maxFieldChanges = 1000
 
 // Fields are the places in which a change changes its node, field by field in order, those
 // of an update and a replace only as far as they differ; omitted is how many more there
 // are, a value that differs in several places counting once. An idle node has none.
 func (p *Plan) Fields(c *Change) (changes []FieldChange, omitted int) {
-	return p.fieldsInto(&places{tells: p.tellsSecret}, c)
+	return p.fieldsInto(&valueDiff{isSecret: p.isSecret}, c)
 }
 
-func (p *Plan) fieldsInto(w *places, c *Change) (changes []FieldChange, omitted int) {
+func (p *Plan) fieldsInto(w *valueDiff, c *Change) (changes []FieldChange, omitted int) {
 	switch c.Action {
 	case Create:
 		for _, field := range slices.Sorted(maps.Keys(c.Desired.Properties)) {
-			w.field(field, side{}, shownSide(p.newSide(c, field)), isHidden(p.schemas, c.Desired.Type, field))
+			w.field(field, side{}, sideOf(p.newSide(c, field)), isHidden(p.schemas, c.Desired.Type, field))
 		}
 	case Delete:
 		row := c.recordedRow()
 		for _, field := range slices.Sorted(maps.Keys(row.Properties)) {
-			w.field(field, shownSide(row.Properties[field]), side{}, isHidden(p.schemas, row.Type, field))
+			w.field(field, sideOf(row.Properties[field]), side{}, isHidden(p.schemas, row.Type, field))
 		}
 	case Update, Replace:
-		values := recorded(p.Snapshot, nil) // what lies sealed is not shown
+		values := recordedValues(p.Snapshot, nil) // what lies sealed is not shown
 		for _, field := range c.ChangedFields {
 			w.changed(p, c, field, values)
 		}
@@ -82,45 +82,45 @@ func (f FieldChange) payload() map[string]any {
 }
 
 // changed compares a field that a change names.
-func (w *places) changed(p *Plan, c *Change, field string, values Values) {
+func (w *valueDiff) changed(p *Plan, c *Change, field string, values Values) {
 	if slices.Contains(c.UpstreamMoved, field) {
 		value, hidden := p.movedValue(c, field, values)
 		w.add(FieldChange{Path: printable(field), New: w.masked(field, value), Moved: true, Sensitive: hidden, opaque: w.opaque(field)})
 		return
 	}
 	noted := len(w.list) + w.omitted
-	before, after := shownSide(p.oldSide(c, field, values)), shownSide(p.newSide(c, field))
+	before, after := sideOf(p.oldSide(c, field, values)), sideOf(p.newSide(c, field))
 	w.field(field, before, after, isHidden(p.schemas, c.Desired.Type, field))
 	if noted == len(w.list)+w.omitted {
-		w.whole(field, before, after) // the same reference, to something that changes
+		w.addWhole(field, before, after) // the same reference, to something that changes
 	}
 }
 
 // field compares a field. A value that is not set is no side of it.
-func (w *places) field(name string, before, after side, hidden bool) {
+func (w *valueDiff) field(name string, before, after side, hidden bool) {
 	switch {
 	case !before.present && !after.present:
 		w.add(FieldChange{Path: printable(name)}) // as "(forced)", which is no field
 	case hidden || w.conceals(before, after):
 		w.add(FieldChange{Path: printable(name), Added: !before.present, Removed: !after.present, Sensitive: true})
 	case w.opaque(name):
-		w.whole(name, before, after)
+		w.addWhole(name, before, after)
 	default:
 		before.value, after.value = w.masked(name, before.value), w.masked(name, after.value)
 		w.compare(printable(name), before, after, 0)
 	}
 }
 
-// whole notes a field as one place, without looking into its value.
-func (w *places) whole(name string, before, after side) {
+// addWhole notes a field as one place, without looking into its value.
+func (w *valueDiff) addWhole(name string, before, after side) {
 	before.value, after.value = w.masked(name, before.value), w.masked(name, after.value)
 	f := w.change(printable(name), before, after)
 	f.opaque = w.opaque(name)
 	w.add(f)
 }
 
-// shownSide is absent for a value that is not set.
-func shownSide(v any) side { return side{value: v, present: v != nil} }
+// sideOf is absent for a value that is not set.
+func sideOf(v any) side { return side{value: v, present: v != nil} }
 
 // newSide is what the config declares.
 func (p *Plan) newSide(c *Change, field string) any { return c.Desired.Properties[field] }
@@ -130,7 +130,7 @@ func (p *Plan) newSide(c *Change, field string) any { return c.Desired.Propertie
 func (p *Plan) oldSide(c *Change, field string, values Values) any {
 	row := c.recordedRow()
 	old := row.Properties[field]
-	if digest := row.RefDigests[field]; digest != "" && !p.tellsSecret(old) {
+	if digest := row.RefDigests[field]; digest != "" && !p.isSecret(old) {
 		if now, _ := digestOf(old, values); now == digest {
 			if resolved, err := values.Resolve(old); err == nil {
 				return resolved
@@ -144,7 +144,7 @@ func (p *Plan) oldSide(c *Change, field string, values Values) any {
 // is a secret.
 func (p *Plan) movedValue(c *Change, field string, values Values) (value any, hidden bool) {
 	value = p.newSide(c, field)
-	if isHidden(p.schemas, c.Desired.Type, field) || p.tellsSecret(value) {
+	if isHidden(p.schemas, c.Desired.Type, field) || p.isSecret(value) {
 		return nil, true
 	}
 	resolved, err := values.Resolve(value)

@@ -11,12 +11,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// kept is a declared node as long as its object stays: a field whose changes are ignored is
+// withIgnoredFields is a declared node as long as its object stays: a field whose changes are ignored is
 // what the row records of it, whatever the config says by now (DF-28). A provider that was
 // handed the config's value would act on it, and what the row records would be nobody's. It
 // is the node itself where that makes no difference; a field that was never recorded has
 // the config's value.
-func kept(n *ir.Node, row *state.Row) *ir.Node {
+func withIgnoredFields(n *ir.Node, row *state.Row) *ir.Node {
 	if row == nil {
 		return n
 	}
@@ -47,13 +47,13 @@ func kept(n *ir.Node, row *state.Row) *ir.Node {
 // Collapsed is the change of a conditional replace whose object stays after all.
 func (c *Change) Collapsed() *Change {
 	out := *c
-	out.Desired = kept(c.Desired, c.Prior)
+	out.Desired = withIgnoredFields(c.Desired, c.Prior)
 	return &out
 }
 
-// requireKept fails a plan in which an update would send what nobody can tell any more: an
+// requireIgnoredRefs fails a plan in which an update would send what nobody can tell any more: an
 // ignored field that was recorded with a reference to what is gone.
-func requireKept(changes []Change, g *graph.Graph, snapshot *state.Snapshot) error {
+func requireIgnoredRefs(changes []Change, g *graph.Graph, snapshot *state.Snapshot) error {
 	for i := range changes {
 		c := &changes[i]
 		if c.Action != Update || c.Desired == nil {

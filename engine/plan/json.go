@@ -23,7 +23,7 @@ func (p *Plan) Payload() map[string]any {
 func (p *Plan) Overview(d Disclosure) map[string]any {
 	value := func(v any) any {
 		if d.withholds() {
-			return veiled(v)
+			return formatDigest(v)
 		}
 		return v
 	}

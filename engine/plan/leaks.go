@@ -23,7 +23,7 @@ func (p *Plan) findLeaks(s Secrets) {
 				continue
 			}
 			if values == nil {
-				v := p.madeFrom(s)
+				v := p.priorValues(s)
 				values = &v
 			}
 			if reason := p.leak(row, *values, s.Digests); reason != "" {
@@ -77,9 +77,9 @@ func (p *Plan) leak(row *state.Row, values Values, digests SecretDigests) string
 	return ""
 }
 
-// madeFrom are the values that recorded halves were made from: while the new half of a
+// priorValues are the values that recorded halves were made from: while the new half of a
 // replace is not confirmed, what refers to its node was made from the old one.
-func (p *Plan) madeFrom(s Secrets) Values {
+func (p *Plan) priorValues(s Secrets) Values {
 	was := *p.Snapshot
 	was.Rows = maps.Clone(was.Rows)
 	for id, entry := range was.Pending {
@@ -89,7 +89,7 @@ func (p *Plan) madeFrom(s Secrets) Values {
 			was.Rows[id] = &old
 		}
 	}
-	values := recorded(&was, s.Unsealer)
+	values := recordedValues(&was, s.Unsealer)
 	if !s.Skip {
 		values.Secret = s.Resolve
 	}

@@ -12,7 +12,7 @@ const maxAligned = 1 << 20
 
 // align pairs the items of two lists that are not equal, in order: what stands between
 // items that stay is paired one by one, and what is left over came or went.
-func (w *places) align(old, now []string) []pair {
+func (w *valueDiff) align(old, now []string) []pair {
 	start := 0
 	for start < len(old) && start < len(now) && old[start] == now[start] {
 		start++
@@ -23,7 +23,7 @@ func (w *places) align(old, now []string) []pair {
 	}
 	a := &alignment{}
 	i, k := start, start
-	for _, kept := range w.common(old[start:endOld], now[start:endNow]) {
+	for _, kept := range w.commonSubsequence(old[start:endOld], now[start:endNow]) {
 		a.gap(i, start+kept.old, k, start+kept.now)
 		i, k = start+kept.old+1, start+kept.now+1
 	}
@@ -49,8 +49,8 @@ func (a *alignment) gap(i, endOld, k, endNow int) {
 	}
 }
 
-// common is a longest common subsequence, as places in both lists.
-func (w *places) common(old, now []string) []pair {
+// commonSubsequence is a longest common subsequence, as places in both lists.
+func (w *valueDiff) commonSubsequence(old, now []string) []pair {
 	if len(old) == 0 || len(now) == 0 || len(old) > (maxAligned-w.aligned)/len(now) {
 		return nil
 	}

@@ -58,15 +58,15 @@ func (p *Plan) findUnsealed() {
 	}
 	for i := range p.Changes {
 		c := &p.Changes[i]
-		c.Unsealed = c.Action == Noop && c.Desired != nil && c.Prior != nil && p.tellsPlainly(c)
+		c.Unsealed = c.Action == Noop && c.Desired != nil && c.Prior != nil && p.exposesSecret(c)
 	}
 }
 
-func (p *Plan) tellsPlainly(c *Change) bool {
+func (p *Plan) exposesSecret(c *Change) bool {
 	row := c.Prior
 	if schema := schemaOf(p.schemas, row.Type); schema != nil {
 		for name, v := range row.Outputs {
-			if v != nil && !model.IsSealed(v) && Derived(schema, name, row.Properties, p.tellsSecret) {
+			if v != nil && !model.IsSealed(v) && Derived(schema, name, row.Properties, p.isSecret) {
 				return true
 			}
 		}
@@ -86,7 +86,7 @@ func (p *Plan) tellsPlainly(c *Change) bool {
 
 // guessable reports whether a digest that anybody can compute is of a secret.
 func (p *Plan) guessable(c *Change, field, digest string) bool {
-	return strings.HasPrefix(digest, plainPrefix) && p.tellsSecret(c.Prior.Properties[field])
+	return strings.HasPrefix(digest, plainPrefix) && p.isSecret(c.Prior.Properties[field])
 }
 
 // ofSensitiveOutput reports whether a recorded digest is of a stack output that is sensitive.
@@ -95,9 +95,9 @@ func (p *Plan) ofSensitiveOutput(name string) bool {
 	return ok && p.Snapshot.Outputs[key].Sensitive
 }
 
-// Salted are the digests of an idle row with a key in those that are of secrets. What moved
+// SaltDigests are the digests of an idle row with a key in those that are of secrets. What moved
 // since loses its digest: no plan acts on it, and none is to be made of the present value.
-func (p *Plan) Salted(c *Change, values Values, salt func(text, scope string) (string, error)) (refs, secrets map[string]string, err error) {
+func (p *Plan) SaltDigests(c *Change, values Values, salt func(text, scope string) (string, error)) (refs, secrets map[string]string, err error) {
 	values = markStackOutputs(values)
 	values.Secret = nil
 	refs, secrets = maps.Clone(c.Prior.RefDigests), maps.Clone(c.Prior.SecretDigests)

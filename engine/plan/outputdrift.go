@@ -6,10 +6,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 )
 
-// contradicted warns of rows whose refreshed outputs are not what their inputs give. Such a
+// outputDrift warns of rows whose refreshed outputs are not what their inputs give. Such a
 // resource was changed elsewhere, and no diff sees it: its inputs are as they were declared, and
 // a refresh records what it finds (RF-9).
-func (p *Plan) contradicted(s Secrets) []string {
+func (p *Plan) outputDrift(s Secrets) []string {
 	var warnings []string
 	var values *Values
 	for i := range p.Changes {
@@ -22,7 +22,7 @@ func (p *Plan) contradicted(s Secrets) []string {
 			continue
 		}
 		if values == nil {
-			v := p.madeFrom(s)
+			v := p.priorValues(s)
 			values = &v
 		}
 		inputs := RecordedInputs(c.Prior, *values, s.Digests)

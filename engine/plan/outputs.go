@@ -17,8 +17,8 @@ func outputChanges(p *Plan, chosen *selection) OutputChanges {
 	out := OutputChanges{Set: map[string]any{}}
 	declared, stacks := map[string]bool{}, map[string]bool{}
 	if c := p.Compilation; c != nil {
-		busy := p.busy()
-		values := recorded(p.Snapshot, p.unsealer)
+		busy := p.actionableIDs()
+		values := recordedValues(p.Snapshot, p.unsealer)
 		values.Secret = p.resolve
 		if values.Secret == nil {
 			values.Secret = func(model.SecretRef) (string, error) { return "", errUnresolved }
@@ -88,7 +88,7 @@ func (p *Plan) retired(chosen *selection, declared, stacks map[string]bool) []st
 // only what a type declares for one.
 func (p *Plan) committedPlain(o ir.Output) bool {
 	committed, ok := p.Snapshot.Outputs[o.Key]
-	return ok && !committed.Sensitive && p.tellsSecret(o.Value)
+	return ok && !committed.Sensitive && p.isSecret(o.Value)
 }
 
 // outputMoves reports whether the value differs from the committed one or is not known

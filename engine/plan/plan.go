@@ -64,28 +64,28 @@ func (c *Change) Destructive() bool {
 
 // Plan is a changeset with all that an apply, a reviewer and the digest need.
 type Plan struct {
-	Changes     []Change        // every id of either side, sorted
-	Compilation *ir.Compilation // nil for a destroy
-	Graph       *graph.Graph    // of Compilation; nil for a destroy
-	Base        *state.Snapshot // the state as it was read
-	Snapshot    *state.Snapshot // what was compared with: Base with renamed rows moved
-	Moves       *Moves          // rows that a run moves first; nil = none
-	Targets     []string        // patterns, as given
-	Replace     []string        // patterns, as given
-	Excluded    []string        // environments that are declared and not planned, sorted
-	LooksBeyond bool            // it rests on what those declare, which the compilation does not say
-	OnFailure   string
-	Outputs     OutputChanges
-	Policies    []PolicyResult
-	Violations  []Violation
-	Warnings    []string
-	Blocked     bool // a mandatory policy objects
+	Changes       []Change        // every id of either side, sorted
+	Compilation   *ir.Compilation // nil for a destroy
+	Graph         *graph.Graph    // of Compilation; nil for a destroy
+	Base          *state.Snapshot // the state as it was read
+	Snapshot      *state.Snapshot // what was compared with: Base with renamed rows moved
+	Moves         *Moves          // rows that a run moves first; nil = none
+	Targets       []string        // patterns, as given
+	Replace       []string        // patterns, as given
+	Excluded      []string        // environments that are declared and not planned, sorted
+	ReadsExcluded bool            // it rests on what those declare, which the compilation does not say
+	OnFailure     string
+	Outputs       OutputChanges
+	Policies      []PolicyResult
+	Violations    []Violation
+	Warnings      []string
+	Blocked       bool // a mandatory policy objects
 	// Leaks are the nodes of which an interrupted create may have left something that this
 	// run will not find, with the reason; Warnings tells of them as well (EX-26).
 	Leaks map[string]string
-	// Contradicted tells, for a person to read, of rows whose refreshed outputs are not what
+	// OutputDrift tells, for a person to read, of rows whose refreshed outputs are not what
 	// their inputs give, and how they are repaired. It is no part of the changeset.
-	Contradicted []string
+	OutputDrift []string
 	// Refused is why the plan must not be run, although it can be shown; it is the error
 	// that New returned beside it (PL-1).
 	Refused *model.Error

@@ -79,7 +79,7 @@ func New(in Input) (*Plan, error) {
 		Targets:        in.Targets,
 		Replace:        in.Replace,
 		Excluded:       chosen.excluded,
-		LooksBeyond:    chosen.asked,
+		ReadsExcluded:  chosen.asked,
 		OnFailure:      in.OnFailure,
 		SecretsSkipped: in.Secrets.Skip,
 		schemas:        in.Schemas,
@@ -91,7 +91,7 @@ func New(in Input) (*Plan, error) {
 	if !in.Secrets.Skip {
 		p.resolve = in.Secrets.Resolve
 	}
-	err = p.judge(&in, d, chosen)
+	err = p.diffAndCheck(&in, d, chosen)
 	if err != nil && p.Refused == nil {
 		return nil, err
 	}
@@ -104,17 +104,17 @@ func New(in Input) (*Plan, error) {
 	return p, err
 }
 
-// judge is the pipeline from the diff on, in the order of engine.md 3.1. The guard is
+// diffAndCheck is the pipeline from the diff on, in the order of engine.md 3.1. The guard is
 // asked before the audit, since what it refuses needs no secret, and again after what
 // the audit brought about (PL-5a).
-func (p *Plan) judge(in *Input, d *differ, chosen *selection) error {
+func (p *Plan) diffAndCheck(in *Input, d *differ, chosen *selection) error {
 	p.Changes = d.result()
 	chosen.restrict(p.Changes)
-	deferred, err := p.guarded()
+	deferred, err := p.checkGuards()
 	if err != nil {
 		return err
 	}
-	a := audit{Secrets: in.Secrets, outputs: p.Snapshot.Outputs, former: p.Moves.former()}
+	a := rotationCheck{Secrets: in.Secrets, outputs: p.Snapshot.Outputs, former: p.Moves.former()}
 	if err := a.run(p.Changes); err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (p *Plan) judge(in *Input, d *differ, chosen *selection) error {
 		d.rotate(a.rotated)
 		p.Changes = d.result()
 		chosen.restrict(p.Changes)
-		if deferred, err = p.guarded(); err != nil {
+		if deferred, err = p.checkGuards(); err != nil {
 			return err
 		}
 	}
@@ -132,7 +132,7 @@ func (p *Plan) judge(in *Input, d *differ, chosen *selection) error {
 	if err := requireStackOutputs(p.Changes, p.Snapshot.Outputs, in.Compilation); err != nil {
 		return err
 	}
-	if err := requireKept(p.Changes, in.Graph, p.Snapshot); err != nil {
+	if err := requireIgnoredRefs(p.Changes, in.Graph, p.Snapshot); err != nil {
 		return err
 	}
 	fallbacks, err := dropCollisions(p.Changes, in.Compilation.Document, in.Graph, in.Schemas)
@@ -141,12 +141,12 @@ func (p *Plan) judge(in *Input, d *differ, chosen *selection) error {
 	}
 	p.findLeaks(in.Secrets)
 	p.Warnings = slices.Concat(deferred, a.warnings(), fallbacks, absentOutputs(in.Compilation, p.Snapshot.Outputs), p.leakWarnings())
-	p.Contradicted = p.contradicted(in.Secrets)
+	p.OutputDrift = p.outputDrift(in.Secrets)
 	return p.evaluate(in.Policies)
 }
 
-// guarded asks the guards, and notes a refusal.
-func (p *Plan) guarded() (warnings []string, err error) {
+// checkGuards asks the guards, and notes a refusal.
+func (p *Plan) checkGuards() (warnings []string, err error) {
 	warnings, err = guard(p.Changes)
 	if err != nil {
 		p.Refused, _ = errors.AsType[*model.Error](err)
@@ -187,6 +187,6 @@ func Destroy(in DestroyInput) (*Plan, error) {
 	p.Outputs = outputChanges(p, chosen)
 	p.findLeaks(in.Secrets)
 	p.Warnings = p.leakWarnings()
-	_, err = p.guarded()
+	_, err = p.checkGuards()
 	return p, err
 }

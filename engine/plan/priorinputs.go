@@ -16,16 +16,16 @@ func RecordedInputs(row *state.Row, values Values, digests SecretDigests) map[st
 	bare := markStackOutputs(values)
 	bare.Secret = nil
 	for field, digest := range row.RefDigests {
-		if _, known := inputs[field]; known && !gives(bare, row.Properties[field], field, digest, digests) {
+		if _, known := inputs[field]; known && !matchesDigest(bare, row.Properties[field], field, digest, digests) {
 			delete(inputs, field)
 		}
 	}
 	return inputs
 }
 
-// gives reports whether a property resolves to what its digest is of. A digest of another
+// matchesDigest reports whether a property resolves to what its digest is of. A digest of another
 // form, or one that nobody can compare, says nothing against it.
-func gives(values Values, property any, field, digest string, digests SecretDigests) bool {
+func matchesDigest(values Values, property any, field, digest string, digests SecretDigests) bool {
 	if strings.HasPrefix(digest, plainPrefix) {
 		now, ok := digestOf(property, values)
 		return ok && now == digest

@@ -30,16 +30,16 @@ type Values = resolve.Values
 // field that does not resolve. That of one that is sensitive or reads a sensitive output, or
 // one that covert says so of, is salted, since a plain digest of a secret could be guessed;
 // without a salt nothing is recorded of it. covert may be nil.
-func RefDigests(n *ir.Node, schemas *model.Schemas, values Values, covert func(model.Reference) bool,
+func RefDigests(n *ir.Node, schemas *model.Schemas, values Values, isSecret func(model.Reference) bool,
 	salt func(text, scope string) (string, error)) (map[string]string, error) {
 	digests := map[string]string{}
 	values = markStackOutputs(values)
 	values.Secret = nil
 	for field, value := range n.Properties {
-		if !consumes(value) {
+		if !hasRefOrTransform(value) {
 			continue
 		}
-		if !sensitive(n, field, schemas) && (covert == nil || !slices.ContainsFunc(model.References(value), covert)) {
+		if !sensitive(n, field, schemas) && (isSecret == nil || !slices.ContainsFunc(model.References(value), isSecret)) {
 			if digest, ok := digestOf(value, values); ok {
 				digests[field] = digest
 			}
@@ -96,8 +96,8 @@ func refDigest(resolved any) (string, bool) {
 	return ir.SHA256(append(payload, canonical...)), true
 }
 
-// consumes reports whether v holds a reference or a combinator, at any depth.
-func consumes(v any) bool {
+// hasRefOrTransform reports whether v holds a reference or a combinator, at any depth.
+func hasRefOrTransform(v any) bool {
 	found := false
 	model.Walk(v, func(v model.Value) bool {
 		_, ref := model.AsReference(v)
@@ -133,17 +133,17 @@ func isSensitive(schema *model.ResourceType, field string) bool {
 	return f != nil && f.Sensitive
 }
 
-// consumed says which fields of a node read something else than at its last write.
-type consumed struct {
+// refChanges says which fields of a node read something else than at its last write.
+type refChanges struct {
 	moved      []string // sorted: the value is known to differ
 	unrecorded []string // nothing was recorded to compare with
 }
 
-// consumedByEqual lists the fields that are known to have moved of a row whose hash is
+// refChangesSameHash lists the fields that are known to have moved of a row whose hash is
 // the desired one: its markers are the desired ones, and what was recorded is all that
 // can have moved. A node stays as it is when `refresh --write` was the last to change
 // every output that moved (X-45).
-func (d *differ) consumedByEqual(c *candidate) ([]string, error) {
+func (d *differ) refChangesSameHash(c *candidate) ([]string, error) {
 	var fields []string
 	refreshed := true
 	for field, digest := range c.row.RefDigests {
@@ -166,11 +166,11 @@ func (d *differ) consumedByEqual(c *candidate) ([]string, error) {
 	return fields, nil
 }
 
-// consumedByChanged looks at a row whose hash is not the desired one.
-func (d *differ) consumedByChanged(c *candidate) (consumed, error) {
-	var out consumed
+// refChangesNewHash looks at a row whose hash is not the desired one.
+func (d *differ) refChangesNewHash(c *candidate) (refChanges, error) {
+	var out refChanges
 	for field, value := range c.node.Properties {
-		if !consumes(value) || slices.Contains(c.node.IgnoreChanges, field) || !ir.Equal(c.row.Properties[field], value) {
+		if !hasRefOrTransform(value) || slices.Contains(c.node.IgnoreChanges, field) || !ir.Equal(c.row.Properties[field], value) {
 			continue
 		}
 		digest := c.row.RefDigests[field]
@@ -180,7 +180,7 @@ func (d *differ) consumedByChanged(c *candidate) (consumed, error) {
 		}
 		moved, err := d.moved(c, field, digest)
 		if err != nil {
-			return consumed{}, err
+			return refChanges{}, err
 		}
 		if moved {
 			out.moved = append(out.moved, field)
@@ -259,10 +259,10 @@ func (d *differ) refreshedOnly(value any) bool {
 	return len(refs) > 0
 }
 
-// recorded are the values that a snapshot holds: outputs of confirmed rows, committed
+// recordedValues are the values that a snapshot holds: outputs of confirmed rows, committed
 // stack outputs. A sealed value is readable through the unsealer alone; without one, or
 // where it does not open, there is no value.
-func recorded(s *state.Snapshot, unsealer Unsealer) Values {
+func recordedValues(s *state.Snapshot, unsealer Unsealer) Values {
 	open := func(v any, owner, field string) (any, bool) {
 		if !model.HoldsSealed(v) {
 			return v, true
@@ -295,15 +295,15 @@ func recorded(s *state.Snapshot, unsealer Unsealer) Values {
 	}
 }
 
-// keyless is an Unsealer that remembers whether there was no key to open something with.
+// missingKeyTracker is an Unsealer that remembers whether there was no key to open something with.
 // Under a foreign key a sealed value merely gives no verdict (PL-6); without any, nothing
 // is known of what moved, and the plan fails (X-54).
-type keyless struct {
+type missingKeyTracker struct {
 	Unsealer
 	err error
 }
 
-func (k *keyless) Unseal(sealed any, owner, field string) (any, error) {
+func (k *missingKeyTracker) Unseal(sealed any, owner, field string) (any, error) {
 	plain, err := k.Unsealer.Unseal(sealed, owner, field)
 	if k.err == nil && errors.Is(err, fs.ErrNotExist) {
 		k.err = err

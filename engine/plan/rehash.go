@@ -59,7 +59,7 @@ func (r *rehasher) visit(id string) {
 		return
 	}
 	r.now[id] = rowHash(row, ignored, r.now)
-	r.change(id).InputHash = r.now[id]
+	r.mutableRow(id).InputHash = r.now[id]
 }
 
 // maxIgnoredSets bounds the search of ignoredFields. It covers every subset of 10 fields, any

@@ -64,8 +64,8 @@ func (m *migration) row(row *state.Row) *state.Row {
 	return &next
 }
 
-// change is a row that may be changed.
-func (m *migration) change(id string) *state.Row {
+// mutableRow is a row that may be changed.
+func (m *migration) mutableRow(id string) *state.Row {
 	if !m.own[id] {
 		next := *m.after.Rows[id]
 		m.after.Rows[id], m.own[id] = &next, true

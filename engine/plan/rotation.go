@@ -12,10 +12,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// audit finds the idle nodes that hold a secret, or read another stack's output, which
+// rotationCheck finds the idle nodes that hold a secret, or read another stack's output, which
 // is not the one they were applied with (PL-4…PL-6, PL-10). It runs once, and looks at
 // what is selected only.
-type audit struct {
+type rotationCheck struct {
 	Secrets
 	outputs    map[string]state.Output
 	former     map[string]string   // node id → the id that its row was recorded under (DF-24)
@@ -27,7 +27,7 @@ type audit struct {
 	shared []model.SecretRef
 }
 
-func (a *audit) run(changes []Change) error {
+func (a *rotationCheck) run(changes []Change) error {
 	a.rotated = map[string][]string{}
 	secrets := a.Resolve != nil && !a.Skip
 	for i := range changes {
@@ -54,7 +54,7 @@ func (a *audit) run(changes []Change) error {
 // rotatedFields are the fields with a secret that is not the recorded one; a field without
 // a record counts as one. An idle node does not need its secret: one that does not resolve
 // says nothing.
-func (a *audit) rotatedFields(c *Change) ([]string, error) {
+func (a *rotationCheck) rotatedFields(c *Change) ([]string, error) {
 	var rotated []string
 	missed := false
 	for field, value := range c.Desired.Properties {
@@ -89,7 +89,7 @@ func (a *audit) rotatedFields(c *Change) ([]string, error) {
 
 var errUnresolved = errors.New("the secret does not resolve")
 
-func (a *audit) matches(c *Change, field string, value any, recorded string) (bool, error) {
+func (a *rotationCheck) matches(c *Change, field string, value any, recorded string) (bool, error) {
 	if recorded != "" && a.Digests == nil {
 		return false, model.Errorf(model.SecretsError, model.ClassUser,
 			"%s.%s was recorded with the digest of its secret, and there is no install key to compare it with; provide the key that wrote this state",
@@ -106,7 +106,7 @@ func (a *audit) matches(c *Change, field string, value any, recorded string) (bo
 }
 
 // warnings say when the key looks wrong rather than the secrets changed (PL-6).
-func (a *audit) warnings() []string {
+func (a *rotationCheck) warnings() []string {
 	if a.matched || a.mismatched < 2 || len(a.shared) > 0 {
 		return nil
 	}
@@ -144,7 +144,7 @@ func outputDigest(committed map[string]state.Output, key string) (string, bool) 
 
 // movedOutputs are the fields that read a committed output whose value is not the recorded
 // one. A row without a record stays as it is.
-func (a *audit) movedOutputs(c *Change) []string {
+func (a *rotationCheck) movedOutputs(c *Change) []string {
 	moved := map[string]bool{}
 	for name, recorded := range c.Prior.SecretDigests {
 		key, ok := strings.CutPrefix(name, outputScope)

@@ -111,8 +111,8 @@ func requireSecrets(changes []Change, s Secrets) error {
 		if !c.Actionable() {
 			continue
 		}
-		for field, value := range c.needed() {
-			m.look(c.NodeID+"."+field, value, s.Resolve)
+		for field, value := range c.providerProperties() {
+			m.check(c.NodeID+"."+field, value, s.Resolve)
 		}
 	}
 	return m.err()
@@ -126,7 +126,7 @@ func (p *Plan) requireOutputSecrets() error {
 	}
 	m := missingSecrets{class: model.ClassUser}
 	for _, o := range p.Compilation.Outputs {
-		m.look("output "+o.Key, o.Value, p.resolve)
+		m.check("output "+o.Key, o.Value, p.resolve)
 	}
 	return m.err()
 }
@@ -137,7 +137,7 @@ type missingSecrets struct {
 	class  model.Class
 }
 
-func (m *missingSecrets) look(where string, v any, resolve func(model.SecretRef) (string, error)) {
+func (m *missingSecrets) check(where string, v any, resolve func(model.SecretRef) (string, error)) {
 	for _, ref := range secretRefs(v) {
 		if _, err := resolve(ref); err != nil {
 			m.listed = append(m.listed, fmt.Sprintf("%s -> '%s' (%s)", where, ref.Name, err))
@@ -157,10 +157,10 @@ func (m *missingSecrets) err() error {
 		"secrets do not resolve: %s; define them, or see to it that they can be read", model.Listed(slices.Compact(m.listed), ", "))
 }
 
-// needed are the properties that a provider is handed for the change: of what goes, the
+// providerProperties are the properties that a provider is handed for the change: of what goes, the
 // recorded ones. The old half of a replace, which is cleaned up, does with what there is
 // (EX-17).
-func (c *Change) needed() map[string]any {
+func (c *Change) providerProperties() map[string]any {
 	switch {
 	case c.Desired != nil:
 		return c.Desired.Properties

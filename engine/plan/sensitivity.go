@@ -44,9 +44,9 @@ func (s *Secrecy) Output(ref model.Reference) bool {
 	if s == nil {
 		return false
 	}
-	s.once.Do(s.spread)
+	s.once.Do(s.propagate)
 	secret, read := s.secret[ref]
-	return secret || !read && s.made(ref, s.Value)
+	return secret || !read && s.isSecretOutput(ref, s.Value)
 }
 
 // Derived reports whether an output, or an input that comes back as one, is a secret because
@@ -102,16 +102,16 @@ func (s *Secrecy) reads(v any, output func(model.Reference) bool) bool {
 	return false
 }
 
-// spread decides about all outputs that anything reads, from those that are secret by
+// propagate decides about all outputs that anything reads, from those that are secret by
 // themselves to those that are derived from them: in time linear in what is declared and
 // recorded. Both sides together may have cycles.
-func (s *Secrecy) spread() {
+func (s *Secrecy) propagate() {
 	s.secret = map[model.Reference]bool{}
 	if s.schemas == nil {
 		return
 	}
 	var listed, found []model.Reference
-	s.all(func(properties map[string]any) {
+	s.eachProperties(func(properties map[string]any) {
 		for _, v := range properties {
 			eachReference(v, func(ref model.Reference) {
 				if _, known := s.secret[ref]; !known {
@@ -123,7 +123,7 @@ func (s *Secrecy) spread() {
 	})
 	readers := map[model.Reference][]model.Reference{} // output → outputs that are derived from it
 	for _, ref := range listed {
-		secret := s.made(ref, func(v any) bool {
+		secret := s.isSecretOutput(ref, func(v any) bool {
 			return s.reads(v, func(source model.Reference) bool {
 				readers[source] = append(readers[source], ref)
 				return false
@@ -164,8 +164,8 @@ func eachReference(v any, give func(model.Reference)) {
 	}
 }
 
-// all gives the properties of all nodes, declared and recorded.
-func (s *Secrecy) all(give func(properties map[string]any)) {
+// eachProperties gives the properties of all nodes, declared and recorded.
+func (s *Secrecy) eachProperties(give func(properties map[string]any)) {
 	if s.document != nil {
 		for i := range s.document.Nodes {
 			give(s.document.Nodes[i].Properties)
@@ -179,9 +179,9 @@ func (s *Secrecy) all(give func(properties map[string]any)) {
 	}
 }
 
-// made looks at the node of an output, declared and recorded: what its type says, how it lies
+// isSecretOutput looks at the node of an output, declared and recorded: what its type says, how it lies
 // in the state, and what it is made with, of which secret tells.
-func (s *Secrecy) made(ref model.Reference, secret func(any) bool) bool {
+func (s *Secrecy) isSecretOutput(ref model.Reference, secret func(any) bool) bool {
 	if s.schemas == nil {
 		return false
 	}

@@ -4,10 +4,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// needsRoom finds a node or an output of which more would be made than a value may have, as
+// checkSizes finds a node or an output of which more would be made than a value may have, as
 // far as that is known before the run: it would fail there, half-way.
-func (p *Plan) needsRoom() error {
-	values, busy := recorded(p.Snapshot, p.unsealer), p.busy()
+func (p *Plan) checkSizes() error {
+	values, busy := recordedValues(p.Snapshot, p.unsealer), p.actionableIDs()
 	known := values.Output
 	values.Output = func(r model.Reference) (any, bool) {
 		if busy[r.NodeID] {
@@ -37,8 +37,8 @@ func (p *Plan) needsRoom() error {
 	return nil
 }
 
-// busy are the nodes that a run works on.
-func (p *Plan) busy() map[string]bool {
+// actionableIDs are the nodes that a run works on.
+func (p *Plan) actionableIDs() map[string]bool {
 	busy := map[string]bool{}
 	for i := range p.Changes {
 		if p.Changes[i].Actionable() {

@@ -73,7 +73,7 @@ func (c *Change) entry() string {
 		text = "state-only " + printable(c.NodeID)
 	}
 	if len(c.ChangedFields) > 0 {
-		text += " [" + named(c.ChangedFields) + "]"
+		text += " [" + joinNames(c.ChangedFields) + "]"
 	}
 	if c.Conditional {
 		text += " " + knownLater

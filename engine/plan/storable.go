@@ -9,10 +9,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// needsRecord finds what the run would have to write down and no store can keep, or
+// checkStorable finds what the run would have to write down and no store can keep, or
 // what would be read back as something else: found here, it costs no lock and no half
 // of a run.
-func (p *Plan) needsRecord() error {
+func (p *Plan) checkStorable() error {
 	for i := range p.Changes {
 		c := &p.Changes[i]
 		if !c.Actionable() || c.Desired == nil {
@@ -53,10 +53,10 @@ func unrecordable(what string, err error) *model.Error {
 	return model.Errorf(model.StateError, model.ClassUser, "%s cannot be recorded: the value %w; encode it or make it smaller", what, err)
 }
 
-// needsSealing finds a sensitive value that the run would record as plain text: the
+// checkSealing finds a sensitive value that the run would record as plain text: the
 // outputs of a node whose type computes one or that is made with one, and a stack output that is made of one.
 // What was copied from the config's own files is not among them.
-func (p *Plan) needsSealing() error {
+func (p *Plan) checkSealing() error {
 	if p.plainSecrets || p.seals || p.schemas == nil {
 		return nil
 	}
@@ -73,7 +73,7 @@ func (p *Plan) needsSealing() error {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(p.Outputs.Set)) {
-		if p.tellsSecret(p.Outputs.Set[key]) {
+		if p.isSecret(p.Outputs.Set[key]) {
 			return refused("the output '%s' is made of a sensitive value and would be recorded as plain text: this engine has no key to seal it with; remove it", key)
 		}
 	}
@@ -85,7 +85,7 @@ func (p *Plan) needsSealing() error {
 func (p *Plan) computedSecret(n *ir.Node) string {
 	if t := p.schemas.Type(n.Type); t != nil {
 		for i := range t.Fields {
-			if f := &t.Fields[i]; f.Mutability == model.Computed && (toSeal(f) || Derived(t, f.Name, n.Properties, p.tellsSecret)) {
+			if f := &t.Fields[i]; f.Mutability == model.Computed && (toSeal(f) || Derived(t, f.Name, n.Properties, p.isSecret)) {
 				return f.Name
 			}
 		}
@@ -95,6 +95,6 @@ func (p *Plan) computedSecret(n *ir.Node) string {
 
 func toSeal(f *model.Field) bool { return f != nil && f.Sensitive && !f.FromSource }
 
-// tellsSecret reports whether v is made from a secret, from a field or a committed output that
+// isSecret reports whether v is made from a secret, from a field or a committed output that
 // is sensitive, or from what is derived from one.
-func (p *Plan) tellsSecret(v any) bool { return p.secrecy.Value(v) }
+func (p *Plan) isSecret(v any) bool { return p.secrecy.Value(v) }

@@ -8,12 +8,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Within reports whether the stored body of a plan asks for nothing that another one does
+// IsSubset reports whether the stored body of a plan asks for nothing that another one does
 // not ask for as well, under the same inputs, pins, policies and failure mode, and all else
 // that a changeset may come to say: whether it is what is left of that other plan after a
 // part of it was done (EX-37). A replace that was conditional there may have become certain.
 // A body that cannot be read is within nothing.
-func Within(rest, whole []byte) bool {
+func IsSubset(rest, whole []byte) bool {
 	r, ok := changesetOf(rest)
 	if !ok {
 		return false
@@ -22,11 +22,11 @@ func Within(rest, whole []byte) bool {
 	if !ok {
 		return false
 	}
-	return equalBut(r, w, "nodes", "external", "outputs") && nodesWithin(r["nodes"], w["nodes"]) && entriesWithin(r["external"], w["external"]) && outputsWithin(r["outputs"], w["outputs"])
+	return equalExcept(r, w, "nodes", "external", "outputs") && nodesSubset(r["nodes"], w["nodes"]) && entriesSubset(r["external"], w["external"]) && outputsSubset(r["outputs"], w["outputs"])
 }
 
-// equalBut compares everything but the named parts.
-func equalBut(a, b map[string]any, parts ...string) bool {
+// equalExcept compares everything but the named parts.
+func equalExcept(a, b map[string]any, parts ...string) bool {
 	a, b = maps.Clone(a), maps.Clone(b)
 	for _, part := range parts {
 		delete(a, part)
@@ -48,7 +48,7 @@ func changesetOf(body []byte) (map[string]any, bool) {
 	return changeset, ok
 }
 
-func nodesWithin(rest, whole any) bool {
+func nodesSubset(rest, whole any) bool {
 	r, ok := rest.([]any)
 	if !ok {
 		return false
@@ -85,7 +85,7 @@ func sameChange(node, planned map[string]any) bool {
 	return len(node) == len(planned)
 }
 
-func entriesWithin(rest, whole any) bool {
+func entriesSubset(rest, whole any) bool {
 	r, ok := rest.(map[string]any)
 	if !ok {
 		return false
@@ -103,9 +103,9 @@ func entriesWithin(rest, whole any) bool {
 	return true
 }
 
-// outputsWithin compares what is committed at the end. What does not resolve yet must be
+// outputsSubset compares what is committed at the end. What does not resolve yet must be
 // the same: it says what stays as it is.
-func outputsWithin(rest, whole any) bool {
+func outputsSubset(rest, whole any) bool {
 	r, ok := rest.(map[string]any)
 	if !ok {
 		return false
@@ -127,5 +127,5 @@ func outputsWithin(rest, whole any) bool {
 			return false
 		}
 	}
-	return equalBut(r, w, "set", "retired") && entriesWithin(r["set"], w["set"])
+	return equalExcept(r, w, "set", "retired") && entriesSubset(r["set"], w["set"])
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // EX-37: what is left of a plan after a part of it was done is within it, and nothing else is.
-func TestWithin(t *testing.T) {
+func TestIsSubset(t *testing.T) {
 	const a, b = "s:local.File:a", "s:local.File:b"
 	declared := func(change func(*config)) *config {
 		c := newConfig()
@@ -53,7 +53,7 @@ func TestWithin(t *testing.T) {
 		{"of no body", nil, whole, false},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
-			if got := plan.Within(c.rest, c.whole); got != c.want {
+			if got := plan.IsSubset(c.rest, c.whole); got != c.want {
 				t.Errorf("%v, want %v:\n%s\n%s", got, c.want, c.rest, c.whole)
 			}
 		})
@@ -62,7 +62,7 @@ func TestWithin(t *testing.T) {
 
 // A replace that was approved as one that may come may have become certain; the other way
 // round, and any other action, was not approved.
-func TestWithinOfAConditionalReplace(t *testing.T) {
+func TestIsSubsetOfAConditionalReplace(t *testing.T) {
 	body := func(action, conditional string) []byte {
 		return []byte(`{"changeset":{"envs":{},"external":{},"format":1,"inputs":"i","nodes":[{"action":"` + action + `","conditional":` + conditional +
 			`,"id":"a"}],"onFailure":"halt","outputs":{"retired":[],"set":{}},"pins":{},"policies":[],"replace":[],"targets":[]},"format":1}`)
@@ -76,7 +76,7 @@ func TestWithinOfAConditionalReplace(t *testing.T) {
 		{"it was certain", body("replace", "true"), body("replace", "false"), false},
 		{"it was an update", body("replace", "false"), body("update", "false"), false},
 	} {
-		if got := plan.Within(c.rest, c.whole); got != c.want {
+		if got := plan.IsSubset(c.rest, c.whole); got != c.want {
 			t.Errorf("%s: %v", c.reason, got)
 		}
 	}
@@ -84,7 +84,7 @@ func TestWithinOfAConditionalReplace(t *testing.T) {
 
 // What a changeset says that is not known here counts: a body of another release that asks
 // for more is within nothing that does not.
-func TestWithinOfUnknownParts(t *testing.T) {
+func TestIsSubsetOfUnknownParts(t *testing.T) {
 	body := func(changeset, outputs string) []byte {
 		return []byte(`{"changeset":{"external":{},"format":1,"nodes":[],"outputs":{"retired":[],"set":{}` + outputs + `}` + changeset + `},"format":1}`)
 	}
@@ -103,7 +103,7 @@ func TestWithinOfUnknownParts(t *testing.T) {
 		{"what it retires is no list", bytes.Replace(body("", ""), []byte(`"retired":[]`), []byte(`"retired":{"a":1}`), 1), body("", ""), false},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
-			if got := plan.Within(c.rest, c.whole); got != c.want {
+			if got := plan.IsSubset(c.rest, c.whole); got != c.want {
 				t.Errorf("%v, want %v", got, c.want)
 			}
 		})
@@ -115,7 +115,7 @@ func FuzzWithin(f *testing.F) {
 	f.Add([]byte(`{"changeset":{"nodes":[{"id":[]}],"outputs":{}},"format":1}`), []byte(`{"changeset":{"nodes":[{"id":{}}]},"format":1}`))
 	f.Add([]byte(`null`), []byte(`{}`))
 	f.Fuzz(func(t *testing.T, rest, whole []byte) {
-		if plan.Within(rest, whole) && (len(rest) == 0 || len(whole) == 0) {
+		if plan.IsSubset(rest, whole) && (len(rest) == 0 || len(whole) == 0) {
 			t.Error("nothing is within something")
 		}
 	})

@@ -88,7 +88,7 @@ func (p *Plan) TextWith(options TextOptions) string { return p.TextPages(options
 func (p *Plan) TextPages(options TextOptions) []string {
 	w := &textWriter{Plan: p, TextOptions: options, value: shown}
 	if options.Public.withholds() {
-		w.value = veiled
+		w.value = formatDigest
 	}
 	w.writeInputs()
 	w.writeNarrowing()
@@ -130,7 +130,7 @@ func (w *textWriter) writeNarrowing() {
 	w.begin(blockNote)
 	if len(w.Excluded) > 0 {
 		fmt.Fprintf(w, "envs: %s (of %s) — %s is not planned and will not change\n",
-			named(w.Compilation.EnvsSelected), named(w.Compilation.EnvsDeclared), named(w.Excluded))
+			joinNames(w.Compilation.EnvsSelected), joinNames(w.Compilation.EnvsDeclared), joinNames(w.Excluded))
 	}
 	if len(w.Targets) == 0 && len(w.Replace) == 0 {
 		return
@@ -142,16 +142,16 @@ func (w *textWriter) writeNarrowing() {
 		}
 	}
 	if len(w.Targets) > 0 {
-		fmt.Fprintf(w, "targeting %d change(s) across %d resource(s) — a subset, by %s; nothing else is planned", pending, w.selected, named(w.Targets))
+		fmt.Fprintf(w, "targeting %d change(s) across %d resource(s) — a subset, by %s; nothing else is planned", pending, w.selected, joinNames(w.Targets))
 	} else {
 		fmt.Fprintf(w, "planning %d change(s) across %d resource(s)", pending, w.selected)
 	}
 	forced, idle := w.replacing()
 	if len(forced) > 0 {
-		fmt.Fprintf(w, " — %s is replaced on demand", named(forced))
+		fmt.Fprintf(w, " — %s is replaced on demand", joinNames(forced))
 	}
 	if len(idle) > 0 {
-		fmt.Fprintf(w, " — %s is outside of it and not replaced", named(idle))
+		fmt.Fprintf(w, " — %s is outside of it and not replaced", joinNames(idle))
 	}
 	w.WriteByte('\n')
 }
@@ -190,7 +190,7 @@ func (p *Plan) replacing() (forced, idle []string) {
 	return forced, idle
 }
 
-func named(names []string) string {
+func joinNames(names []string) string {
 	shown := make([]string, len(names))
 	for i, name := range names {
 		shown[i] = printable(name)
@@ -336,14 +336,14 @@ func (c *Change) guardText() string {
 
 func (w *textWriter) writeFields(c *Change) {
 	if c.Action == Create {
-		w.writePlaces(c)
+		w.writeFieldChanges(c)
 		return
 	}
 	switch {
 	case slices.Equal(c.ChangedFields, []string{forcedField}):
 		w.WriteString("      on demand; nothing in it changed\n")
 	case w.Detail == DetailFull:
-		w.writePlaces(c)
+		w.writeFieldChanges(c)
 	default:
 		w.writeShort(c)
 	}
@@ -357,7 +357,7 @@ func (w *textWriter) writeFields(c *Change) {
 
 // writeShort tells each field in one line.
 func (w *textWriter) writeShort(c *Change) {
-	values := recorded(w.Snapshot, nil) // what lies sealed is not shown
+	values := recordedValues(w.Snapshot, nil) // what lies sealed is not shown
 	for _, field := range c.ChangedFields {
 		if slices.Contains(c.UpstreamMoved, field) {
 			text := sensitiveText
@@ -370,7 +370,7 @@ func (w *textWriter) writeShort(c *Change) {
 		before, after := w.oldSide(c, field, values), w.newSide(c, field)
 		old, now := w.shownField(c, field, before), w.shownField(c, field, after)
 		switch {
-		case covert(after) && before != nil, w.tellsSecret(before):
+		case holdsSecretOrSealed(after) && before != nil, w.isSecret(before):
 			old = sensitiveText // it may be the same secret, written out
 		case len(model.References(before)) > 0:
 			old = unrecordedText
@@ -418,7 +418,7 @@ func (w *textWriter) output(o ir.Output) string {
 	if !ok || moves || open || len(model.References(o.Value)) == 0 {
 		return w.value(o.Value)
 	}
-	if committed.Sensitive || covert(committed.Value) || w.tellsSecret(o.Value) {
+	if committed.Sensitive || holdsSecretOrSealed(committed.Value) || w.isSecret(o.Value) {
 		return sensitiveText
 	}
 	return w.value(committed.Value)
@@ -450,7 +450,7 @@ func (p *Plan) shownOutputs() []ir.Output {
 }
 
 func (w *textWriter) writeVerdicts() {
-	warnings := slices.Concat(w.Warnings, w.Contradicted)
+	warnings := slices.Concat(w.Warnings, w.OutputDrift)
 	w.begin(blockVerdict)
 	if len(w.Violations) > 0 || len(warnings) > 0 {
 		w.WriteByte('\n')

@@ -16,8 +16,8 @@ const (
 	leadIn = 12
 )
 
-// writePlaces tells each place that differs in a line.
-func (w *textWriter) writePlaces(c *Change) {
+// writeFieldChanges tells each place that differs in a line.
+func (w *textWriter) writeFieldChanges(c *Change) {
 	fields, omitted := w.publicFields(c, w.Public)
 	if c.Action == Create {
 		fields = slices.DeleteFunc(fields, func(f FieldChange) bool { return !f.Added }) // not set
@@ -27,17 +27,17 @@ func (w *textWriter) writePlaces(c *Change) {
 			omitted += len(fields) - i
 			break
 		}
-		fmt.Fprintf(w, "      %s\n", placeText(f))
+		fmt.Fprintf(w, "      %s\n", fieldChangeText(f))
 	}
 	if omitted > 0 {
 		fmt.Fprintf(w, "      … and %d more\n", omitted)
 	}
 }
 
-func placeText(f FieldChange) string {
-	old, now := near(f.Old, f.New)
+func fieldChangeText(f FieldChange) string {
+	old, now := formatPair(f.Old, f.New)
 	if f.opaque {
-		old, now = veiled(f.Old), veiled(f.New)
+		old, now = formatDigest(f.Old), formatDigest(f.New)
 	}
 	if f.Unknown {
 		now = knownLater
@@ -65,8 +65,8 @@ func placeText(f FieldChange) string {
 	}
 }
 
-// near shows two values. Of long texts it shows where they begin to differ.
-func near(old, now any) (before, after string) {
+// formatPair shows two values. Of long texts it shows where they begin to differ.
+func formatPair(old, now any) (before, after string) {
 	a, isText := old.(string)
 	b, isTextToo := now.(string)
 	if !isText || !isTextToo || fits(old) && fits(now) {

@@ -22,8 +22,8 @@ const (
 	knownLater    = "(known after apply)"
 )
 
-// cut shortens a shown value.
-func cut(s string) string { return safetext.Clip(s, maxShown) }
+// truncate shortens a shown value.
+func truncate(s string) string { return safetext.Clip(s, maxShown) }
 
 // Shown is a value as a plan shows it, for what else is told beside plans.
 func Shown(v any) string { return shown(v) }
@@ -36,16 +36,16 @@ func shown(v any) string {
 	case v == nil:
 		return repr(nil)
 	}
-	value, ok := folded(v)
+	value, ok := foldConstants(v)
 	if !ok {
 		return knownLater
 	}
-	return cut(repr(value))
+	return truncate(repr(value))
 }
 
-// folded is a value with its combinators evaluated, which people are not shown; false when
+// foldConstants is a value with its combinators evaluated, which people are not shown; false when
 // something in it gets its value in a run, of this stack or of another one.
-func folded(v any) (any, bool) {
+func foldConstants(v any) (any, bool) {
 	if !model.HasHandle(v) {
 		return v, true
 	}
@@ -53,12 +53,12 @@ func folded(v any) (any, bool) {
 	return value, err == nil
 }
 
-// veiled is a value in a place that others may read: the start of its digest.
-func veiled(v any) string {
+// formatDigest is a value in a place that others may read: the start of its digest.
+func formatDigest(v any) string {
 	if v == nil || model.HoldsSecret(v) || model.HoldsSealed(v) {
 		return shown(v)
 	}
-	value, ok := folded(v)
+	value, ok := foldConstants(v)
 	if !ok {
 		return knownLater
 	}

@@ -14,20 +14,20 @@ func (p *Plan) Unsupported() error {
 	if p.Refused != nil {
 		return p.Refused
 	}
-	for _, ask := range []func() error{p.needsOperations, p.needsPolicies, p.needsSecrets, p.needsSealing, p.needsRecord, p.needsRoom} {
+	for _, ask := range []func() error{p.checkOperations, p.checkPoliciesEvaluated, p.checkSecretProvider, p.checkSealing, p.checkStorable, p.checkSizes} {
 		if err := ask(); err != nil {
 			return err
 		}
 	}
-	return p.handsOver()
+	return p.checkSharedObjects()
 }
 
 func refused(format string, args ...any) *model.Error {
 	return model.Errorf(model.AtlantideError, model.ClassUser, format, args...)
 }
 
-// needsOperations finds a change of a type that has only a schema.
-func (p *Plan) needsOperations() error {
+// checkOperations finds a change of a type that has only a schema.
+func (p *Plan) checkOperations() error {
 	if p.schemas == nil {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (p *Plan) needsOperations() error {
 	return nil
 }
 
-func (p *Plan) needsPolicies() error {
+func (p *Plan) checkPoliciesEvaluated() error {
 	if p.Compilation == nil || len(p.Compilation.Policies) == 0 || p.evaluated {
 		return nil
 	}
@@ -53,9 +53,9 @@ func (p *Plan) needsPolicies() error {
 		p.Compilation.Policies[0].Name)
 }
 
-// needsSecrets looks at every declared node, idle ones too: whether a secret rotated
+// checkSecretProvider looks at every declared node, idle ones too: whether a secret rotated
 // behind an unchanged handle is a question of its own. What only goes does without (EX-17).
-func (p *Plan) needsSecrets() error {
+func (p *Plan) checkSecretProvider() error {
 	if p.resolve != nil || p.Compilation == nil {
 		return nil
 	}
@@ -86,17 +86,17 @@ func (p *Plan) needsSecrets() error {
 // recordedEdges are what the recorded halves of the change depend on.
 func (c *Change) recordedEdges() []string {
 	var edges []string
-	for _, half := range c.goingHalves() {
+	for _, half := range c.priorRows() {
 		edges = slices.Concat(edges, half.Dependencies, half.DependsOn)
 	}
 	slices.Sort(edges)
 	return edges
 }
 
-// handsOver finds an object that one node gives up and another one declares, as after a
+// checkSharedObjects finds an object that one node gives up and another one declares, as after a
 // rename that keeps the path: the node that goes would take the other's object along,
 // since deletes come last.
-func (p *Plan) handsOver() error {
+func (p *Plan) checkSharedObjects() error {
 	if p.schemas == nil || p.Compilation == nil || !slices.ContainsFunc(p.Changes, func(c Change) bool { return c.Actionable() }) {
 		return nil
 	}
@@ -117,7 +117,7 @@ func (p *Plan) handsOver() error {
 		if !c.destroys() && c.Action != Create {
 			continue
 		}
-		for _, half := range c.goingHalves() {
+		for _, half := range c.priorRows() {
 			address, ok := p.address(half.Type, half.Properties)
 			if other := declared[address]; ok && other != "" && other != half.ID {
 				return refused("%s goes and %s, which is the same object, stays or comes: destroying the one would take the other along; "+
@@ -137,8 +137,8 @@ func (p *Plan) address(resourceType string, properties map[string]any) (string, 
 	return schema.ObjectAddress(properties)
 }
 
-// goingHalves are the recorded halves that the change destroys.
-func (c *Change) goingHalves() []*state.Row {
+// priorRows are the recorded halves that the change destroys.
+func (c *Change) priorRows() []*state.Row {
 	var halves []*state.Row
 	if c.Prior != nil {
 		halves = append(halves, c.Prior)

@@ -17,12 +17,12 @@ type side struct {
 	present bool
 }
 
-// places finds where two values differ.
-type places struct {
-	list    []FieldChange
-	omitted int
-	aligned int            // cells of tables that were filled, of maxAligned
-	tells   func(any) bool // whether a value reads what is never shown; nil = none does
+// valueDiff finds where two values differ.
+type valueDiff struct {
+	list     []FieldChange
+	omitted  int
+	aligned  int            // cells of tables that were filled, of maxAligned
+	isSecret func(any) bool // whether a value reads what is never shown; nil = none does
 
 	public Disclosure          // "" for the author of the config
 	schema *model.ResourceType // of the node, if public; nil = not known
@@ -31,16 +31,16 @@ type places struct {
 // What is deeper or further away than this is one place: a path has to be readable, and
 // finding it must not cost more than the value itself.
 const (
-	maxPlaceDepth  = 32
-	maxPlacePath   = 512
+	maxDiffDepth   = 32
+	maxDiffPath    = 512
 	maxParsedBytes = 1 << 20 // of a text that is read as JSON
 )
 
 // full: there are as many places as are told apart, and what else differs is counted only.
-func (w *places) full() bool { return len(w.list) == maxPlaces }
+func (w *valueDiff) full() bool { return len(w.list) == maxFieldChanges }
 
 // add notes a place.
-func (w *places) add(f FieldChange) {
+func (w *valueDiff) add(f FieldChange) {
 	if w.full() {
 		w.omitted++
 		return
@@ -49,30 +49,30 @@ func (w *places) add(f FieldChange) {
 }
 
 // leaf notes that a value as a whole is another one.
-func (w *places) leaf(path string, before, after side) { w.add(w.change(path, before, after)) }
+func (w *valueDiff) leaf(path string, before, after side) { w.add(w.change(path, before, after)) }
 
 // change describes one place. If one side is a secret, neither is shown: the other may be the
 // same one in another form.
-func (w *places) change(path string, before, after side) FieldChange {
+func (w *valueDiff) change(path string, before, after side) FieldChange {
 	f := FieldChange{Path: path, Added: !before.present, Removed: !after.present}
 	switch {
-	case covert(before.value) || covert(after.value):
+	case holdsSecretOrSealed(before.value) || holdsSecretOrSealed(after.value):
 		f.Sensitive = true
 	default:
-		f.Old, f.unrecorded = known(before.value)
-		f.New, f.Unknown = known(after.value)
-		if f.unrecorded && w.tells != nil && w.tells(before.value) {
+		f.Old, f.unrecorded = literalValue(before.value)
+		f.New, f.Unknown = literalValue(after.value)
+		if f.unrecorded && w.isSecret != nil && w.isSecret(before.value) {
 			f.Sensitive, f.Old, f.New = true, nil, nil
 		}
 	}
 	return f
 }
 
-// covert reports whether v holds what is never shown.
-func covert(v any) bool { return model.HoldsSecret(v) || model.HoldsSealed(v) }
+// holdsSecretOrSealed reports whether v holds what is never shown.
+func holdsSecretOrSealed(v any) bool { return model.HoldsSecret(v) || model.HoldsSealed(v) }
 
-// known is nil for a value with a reference in it.
-func known(v any) (value any, unknown bool) {
+// literalValue is nil for a value with a reference in it.
+func literalValue(v any) (value any, unknown bool) {
 	if len(model.References(v)) > 0 {
 		return nil, true
 	}
@@ -80,12 +80,12 @@ func known(v any) (value any, unknown bool) {
 }
 
 // compare notes the places at and below path in which two values differ.
-func (w *places) compare(path string, before, after side, depth int) {
+func (w *valueDiff) compare(path string, before, after side, depth int) {
 	switch {
 	case before.present && after.present && ir.Equal(before.value, after.value):
 	case w.full():
 		w.omitted++
-	case depth == maxPlaceDepth, len(path) > maxPlacePath:
+	case depth == maxDiffDepth, len(path) > maxDiffPath:
 		w.leaf(path, before, after)
 	case w.objects(path, before, after, depth), w.lists(path, before, after, depth), w.texts(path, before, after, depth):
 	default:
@@ -95,10 +95,10 @@ func (w *places) compare(path string, before, after side, depth int) {
 
 // objects compares key by key. An object that comes or goes as a whole is listed if a
 // line cannot show it.
-func (w *places) objects(path string, before, after side, depth int) bool {
+func (w *valueDiff) objects(path string, before, after side, depth int) bool {
 	old, isOld := object(before)
 	now, isNow := object(after)
-	if !isOld && !isNow || !isOld && before.present || !isNow && after.present || told(before, after) {
+	if !isOld && !isNow || !isOld && before.present || !isNow && after.present || fitsOneLine(before, after) {
 		return false
 	}
 	keys := slices.Collect(maps.Keys(old))
@@ -127,8 +127,8 @@ func isSealed(m map[string]any) bool {
 	return ok && len(m) == 1
 }
 
-// told reports whether one side is missing and a line shows the other one whole.
-func told(before, after side) bool {
+// fitsOneLine reports whether one side is missing and a line shows the other one whole.
+func fitsOneLine(before, after side) bool {
 	if before.present && after.present {
 		return false
 	}
@@ -158,19 +158,19 @@ func member(key string) string {
 	if plain {
 		return "." + key
 	}
-	return "[" + cut(repr(key)) + "]"
+	return "[" + truncate(repr(key)) + "]"
 }
 
 // lists compares item by item: those that a name identifies by it, others by what stays
 // between them.
-func (w *places) lists(path string, before, after side, depth int) bool {
+func (w *valueDiff) lists(path string, before, after side, depth int) bool {
 	old, isOld := before.value.([]any)
 	now, isNow := after.value.([]any)
-	if !isOld && !isNow || !isOld && before.present || !isNow && after.present || told(before, after) {
+	if !isOld && !isNow || !isOld && before.present || !isNow && after.present || fitsOneLine(before, after) {
 		return false
 	}
-	if key, ok := identifier(old, now); ok {
-		w.named(path, key, old, now, depth)
+	if key, ok := findListKey(old, now); ok {
+		w.compareByKey(path, key, old, now, depth)
 		return true
 	}
 	for _, p := range w.align(encoded(old), encoded(now)) {
@@ -189,13 +189,13 @@ func (w *places) lists(path string, before, after side, depth int) bool {
 	return true
 }
 
-// identifying are the keys by which the items of a list are told apart, the first that
+// listKeys are the keys by which the items of a list are told apart, the first that
 // all of them have.
-var identifying = []string{"Sid", "name", "Name", "key", "Key", "id", "Id"}
+var listKeys = []string{"Sid", "name", "Name", "key", "Key", "id", "Id"}
 
-// identifier finds a key that every item of two lists has, with another text each.
-func identifier(lists ...[]any) (string, bool) {
-	for _, key := range identifying {
+// findListKey finds a key that every item of two lists has, with another text each.
+func findListKey(lists ...[]any) (string, bool) {
+	for _, key := range listKeys {
 		if !slices.ContainsFunc(lists, func(items []any) bool { return !distinctBy(key, items) }) {
 			return key, true
 		}
@@ -221,13 +221,13 @@ func nameOf(key string, item any) string {
 	return name
 }
 
-// named compares items of one name; the order of the others is told apart.
-func (w *places) named(path, key string, old, now []any, depth int) {
+// compareByKey compares items of one name; the order of the others is told apart.
+func (w *valueDiff) compareByKey(path, key string, old, now []any, depth int) {
 	place := map[string]int{}
 	for i, item := range old {
 		place[nameOf(key, item)] = i
 	}
-	step := func(item any) string { return fmt.Sprintf("%s[%s=%s]", path, key, cut(repr(nameOf(key, item)))) }
+	step := func(item any) string { return fmt.Sprintf("%s[%s=%s]", path, key, truncate(repr(nameOf(key, item)))) }
 	kept := make([]bool, len(old))
 	var was, is []int // places of the items in both, in either order
 	for _, item := range now {
@@ -260,7 +260,7 @@ func (w *places) named(path, key string, old, now []any, depth int) {
 
 // texts compares texts that hold JSON as what they hold, and those of several lines line
 // by line.
-func (w *places) texts(path string, before, after side, depth int) bool {
+func (w *valueDiff) texts(path string, before, after side, depth int) bool {
 	old, isOld := before.value.(string)
 	now, isNow := after.value.(string)
 	if !isOld || !isNow {
