@@ -23,7 +23,7 @@ import (
 // another process to go on with (EX-36, EX-37). The result is returned beside an error as
 // well, as far as it got.
 func (e *Engine) Apply(ctx context.Context, req ApplyRequest) (*Result, error) {
-	return e.run(ctx, req.Plan, session{
+	return e.run(ctx, req.Plan, runRequest{
 		at: req.Place, owner: req.Owner, access: req.Access, expect: req.Expect, gate: req.Gate, events: req.Events,
 		source: req.Compilation.Source, secrets: secretsForRun(req.Secrets), reports: req.Report, parallelism: req.Parallelism, retain: req.Retain,
 		plan: func(ctx context.Context, snapshot *state.Snapshot) (*plan.Plan, error) {
@@ -42,7 +42,7 @@ func (e *Engine) Apply(ctx context.Context, req ApplyRequest) (*Result, error) {
 func (e *Engine) Destroy(ctx context.Context, req DestroyRequest) (*Result, error) {
 	secrets := secretsForRun(req.Secrets)
 	secrets.Recorder = nil // a destroy records no new value, and must not create an install key
-	return e.run(ctx, req.Plan, session{
+	return e.run(ctx, req.Plan, runRequest{
 		at: req.Place, owner: req.Owner, access: req.Access, expect: req.Expect, gate: req.Gate, events: req.Events,
 		secrets: secrets, reports: true, parallelism: req.Parallelism,
 		plan: func(ctx context.Context, snapshot *state.Snapshot) (*plan.Plan, error) {
@@ -52,8 +52,8 @@ func (e *Engine) Destroy(ctx context.Context, req DestroyRequest) (*Result, erro
 	})
 }
 
-// session is what apply and destroy have in common.
-type session struct {
+// runRequest is what apply and destroy have in common.
+type runRequest struct {
 	at      Place
 	owner   model.Owner
 	access  apply.Access
@@ -70,7 +70,7 @@ type session struct {
 	covers      func(id string) bool // ids that the run knows of beside those recorded
 }
 
-func (e *Engine) run(ctx context.Context, shown *plan.Plan, s session) (*Result, error) {
+func (e *Engine) run(ctx context.Context, shown *plan.Plan, s runRequest) (*Result, error) {
 	p, err := s.current(ctx, shown)
 	result := &Result{Plan: p}
 	if err != nil {
@@ -79,7 +79,7 @@ func (e *Engine) run(ctx context.Context, shown *plan.Plan, s session) (*Result,
 	if err := runnable(p); err != nil {
 		return result, err
 	}
-	if err := expected(s.expect, p, p); err != nil {
+	if err := checkDigest(s.expect, p, p); err != nil {
 		return result, err
 	}
 	if !p.Runs() {
@@ -88,8 +88,8 @@ func (e *Engine) run(ctx context.Context, shown *plan.Plan, s session) (*Result,
 		}
 		return result, nil
 	}
-	return result, e.holding(ctx, s.at.Locker, s.events, func(h *held) error {
-		err := h.fenced(e.locked(ctx, s, h, result))
+	return result, e.withLock(ctx, s.at.Locker, s.events, func(h *heldLock) error {
+		err := h.fenced(e.runLocked(ctx, s, h, result))
 		h.abandoned = result.Report != nil && len(result.Report.Abandoned) > 0
 		return err
 	})
@@ -97,7 +97,7 @@ func (e *Engine) run(ctx context.Context, shown *plan.Plan, s session) (*Result,
 
 // current is a plan of the state as it is now: the caller's, as long as the serial has not
 // moved. A refused plan is returned beside its error, as by Plan.
-func (s session) current(ctx context.Context, shown *plan.Plan) (*plan.Plan, error) {
+func (s runRequest) current(ctx context.Context, shown *plan.Plan) (*plan.Plan, error) {
 	if shown != nil && shown.Refused == nil {
 		serial, err := s.at.Store.Serial(ctx, s.at.Partition)
 		if err != nil {
@@ -114,14 +114,14 @@ func (s session) current(ctx context.Context, shown *plan.Plan) (*plan.Plan, err
 	return s.plan(ctx, snapshot)
 }
 
-// locked is the part of a run that happens under the lock.
-func (e *Engine) locked(ctx context.Context, s session, h *held, result *Result) error {
+// runLocked is the part of a run that happens under the lock.
+func (e *Engine) runLocked(ctx context.Context, s runRequest, h *heldLock, result *Result) error {
 	shown := result.Plan
 	snapshot, err := s.reload(ctx, shown.Base)
 	if err != nil {
 		return err
 	}
-	if err := s.gained(shown.Base, snapshot); err != nil {
+	if err := s.checkNewRows(shown.Base, snapshot); err != nil {
 		return err
 	}
 	p, err := s.plan(ctx, snapshot)
@@ -134,7 +134,7 @@ func (e *Engine) locked(ctx context.Context, s session, h *held, result *Result)
 	if err := runnable(p); err != nil {
 		return err
 	}
-	if err := expected(s.expect, shown, p); err != nil {
+	if err := checkDigest(s.expect, shown, p); err != nil {
 		return err
 	}
 	if err := e.move(ctx, s, h, p); err != nil {
@@ -148,7 +148,7 @@ func (e *Engine) locked(ctx context.Context, s session, h *held, result *Result)
 		Provider: e.provider, Schemas: e.Registry.Schemas(), Store: s.at.Store, Partition: s.at.Partition, Lease: h,
 		Owner: owner, Access: s.access, Source: s.source,
 		Parallelism: cmp.Or(s.parallelism, e.parallelism()), NodeTimeout: e.nodeTimeout(), DrainGrace: e.drainGrace(),
-		Backoff: e.backoff(), Now: e.Now, NewID: e.NewID, Events: h.narrator.events(), Gate: s.gate, Secrets: s.secrets,
+		Backoff: e.backoff(), Now: e.Now, NewID: e.NewID, Events: h.dispatcher.events(), Gate: s.gate, Secrets: s.secrets,
 		Retain: s.retain,
 	}
 	result.Report, err = run.Apply(ctx, p)
@@ -157,7 +157,7 @@ func (e *Engine) locked(ctx context.Context, s session, h *held, result *Result)
 
 // reload is the state as it is under the lock: what was read before it, unless somebody
 // wrote since.
-func (s session) reload(ctx context.Context, first *state.Snapshot) (*state.Snapshot, error) {
+func (s runRequest) reload(ctx context.Context, first *state.Snapshot) (*state.Snapshot, error) {
 	serial, err := s.at.Store.Serial(ctx, s.at.Partition)
 	if err != nil {
 		return nil, err
@@ -170,7 +170,7 @@ func (s session) reload(ctx context.Context, first *state.Snapshot) (*state.Snap
 
 // move records that rows take the ids of renamed nodes, in one write, before anything else
 // is done with them (DF-23).
-func (e *Engine) move(ctx context.Context, s session, handle lease.Handle, p *plan.Plan) error {
+func (e *Engine) move(ctx context.Context, s runRequest, handle lease.Handle, p *plan.Plan) error {
 	if p.Moves == nil {
 		return nil
 	}
@@ -183,9 +183,9 @@ func (e *Engine) move(ctx context.Context, s session, handle lease.Handle, p *pl
 	return s.at.Store.Commit(ctx, s.at.Partition, fence, batch)
 }
 
-// gained refuses a run when rows appeared, while it waited for the lock, that it does
+// checkNewRows refuses a run when rows appeared, while it waited for the lock, that it does
 // not know of.
-func (s session) gained(before, after *state.Snapshot) error {
+func (s runRequest) checkNewRows(before, after *state.Snapshot) error {
 	var unknown []string
 	for id := range after.Rows {
 		if before.Rows[id] == nil && !s.covers(id) {

@@ -21,8 +21,8 @@ func (e *Engine) BackupState(ctx context.Context, at Place, keep KeepSnapshot) e
 	if at.Locker == nil {
 		return keep(ctx, before)
 	}
-	return e.underLock(ctx, at, func(_ *held, current *state.Snapshot) error {
-		if err := refuseGained(at, before, current); err != nil {
+	return e.underLock(ctx, at, func(_ *heldLock, current *state.Snapshot) error {
+		if err := refuseNewRows(at, before, current); err != nil {
 			return err
 		}
 		return keep(ctx, current)
@@ -50,8 +50,8 @@ func (e *Engine) PreviewRestore(current, snapshot *state.Snapshot, force bool) (
 		err.Hint = "--force restores it all the same"
 		return nil, err
 	}
-	now, then := recorded(current), recorded(snapshot)
-	return &StateRestore{Serial: current.Serial, Restored: missingIn(now, then), Forgotten: missingIn(then, now), snapshot: e.adopted(snapshot)}, nil
+	now, then := allRows(current), allRows(snapshot)
+	return &StateRestore{Serial: current.Serial, Restored: missingIn(now, then), Forgotten: missingIn(then, now), snapshot: e.withRowDefaults(snapshot)}, nil
 }
 
 // missingIn is the ids of all that a lacks, sorted.
@@ -68,7 +68,7 @@ func missingIn(a, all map[string]*state.Row) (ids []string) {
 // touches no resource. A state that is not the previewed one any more is refused, with
 // force too (RF-24). The serial moves on.
 func (e *Engine) RestoreState(ctx context.Context, at Place, restore *StateRestore) error {
-	return e.underLock(ctx, at, func(h *held, current *state.Snapshot) error {
+	return e.underLock(ctx, at, func(h *heldLock, current *state.Snapshot) error {
 		if current.Serial != restore.Serial {
 			return model.Errorf(model.StateError, model.ClassTransient, "%s was written since the restore was shown (serial %d, then %d); nothing was restored, look again", at.Label, restore.Serial, current.Serial)
 		}
@@ -76,7 +76,7 @@ func (e *Engine) RestoreState(ctx context.Context, at Place, restore *StateResto
 		if restore.From != nil {
 			from = *restore.From
 		}
-		restored, err := e.rebound(restore.snapshot, from, at)
+		restored, err := e.resealFor(restore.snapshot, from, at)
 		if err != nil {
 			return err
 		}
@@ -84,9 +84,9 @@ func (e *Engine) RestoreState(ctx context.Context, at Place, restore *StateResto
 	})
 }
 
-// adopted is the snapshot with what its writer may not have known: the kind of a row,
+// withRowDefaults is the snapshot with what its writer may not have known: the kind of a row,
 // which its type says, and the uid that a record keeps through renames.
-func (e *Engine) adopted(s *state.Snapshot) *state.Snapshot {
+func (e *Engine) withRowDefaults(s *state.Snapshot) *state.Snapshot {
 	complete := func(row *state.Row) *state.Row {
 		row = row.Clone()
 		if row.Kind == "" {
@@ -156,8 +156,8 @@ func (e *Engine) MigrateState(ctx context.Context, from, to Place, m *StateMigra
 	if second.Label < first.Label {
 		first, second = second, first
 	}
-	err = e.underLock(ctx, first, func(one *held, _ *state.Snapshot) error {
-		return e.underLock(ctx, second, func(other *held, _ *state.Snapshot) error {
+	err = e.underLock(ctx, first, func(one *heldLock, _ *state.Snapshot) error {
+		return e.underLock(ctx, second, func(other *heldLock, _ *state.Snapshot) error {
 			h := other
 			if first.Label == to.Label {
 				h = one
@@ -170,30 +170,30 @@ func (e *Engine) MigrateState(ctx context.Context, from, to Place, m *StateMigra
 }
 
 // copyState runs under both locks; h is that of the destination.
-func (e *Engine) copyState(ctx context.Context, from, to Place, h *held, m *StateMigration) (none StateCount, err error) {
-	source, err := asShown(ctx, from, m.from)
+func (e *Engine) copyState(ctx context.Context, from, to Place, h *heldLock, m *StateMigration) (none StateCount, err error) {
+	source, err := loadAtSerial(ctx, from, m.from)
 	if err != nil {
 		return none, err
 	}
-	destination, err := asShown(ctx, to, m.to)
+	destination, err := loadAtSerial(ctx, to, m.to)
 	if err != nil {
 		return none, err
 	}
-	sent, err := e.rebound(e.adopted(source), from, to)
+	sent, err := e.resealFor(e.withRowDefaults(source), from, to)
 	if err != nil {
 		return none, err
 	}
 	if err := e.commitState(ctx, to, h, state.Replacement(destination, sent)); err != nil {
 		return none, err
 	}
-	if err := verified(ctx, from, to, sent); err != nil {
+	if err := verifyCopy(ctx, from, to, sent); err != nil {
 		return none, err
 	}
 	return CountState(sent), nil
 }
 
-// asShown is the state of a place, which must be the one that a migration was shown for.
-func asShown(ctx context.Context, at Place, serial int64) (*state.Snapshot, error) {
+// loadAtSerial is the state of a place, which must be the one that a migration was shown for.
+func loadAtSerial(ctx context.Context, at Place, serial int64) (*state.Snapshot, error) {
 	s, err := at.Load(ctx)
 	if err == nil && s.Serial != serial {
 		err = model.Errorf(model.StateError, model.ClassTransient, "%s was written since the migration was shown (serial %d, then %d); nothing was copied, look again", at.Label, serial, s.Serial)
@@ -201,8 +201,8 @@ func asShown(ctx context.Context, at Place, serial int64) (*state.Snapshot, erro
 	return s, err
 }
 
-// verified looks at both sides again after the copy.
-func verified(ctx context.Context, from, to Place, sent *state.Snapshot) error {
+// verifyCopy looks at both sides again after the copy.
+func verifyCopy(ctx context.Context, from, to Place, sent *state.Snapshot) error {
 	unverified := func(at Place, err error) error {
 		return model.Errorf(model.KindOf(err), model.ClassOf(err),
 			"the copy is written to %s but was not verified, since %s could not be read again: %w; go on using %s, and migrate again with --force", to.Label, at.Label, err, from.Label)

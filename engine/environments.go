@@ -46,7 +46,7 @@ func (e *Engine) leftOut(source Source, options CompileOptions, c *ir.Compilatio
 			options.Envs = []string{name}
 			of, err := e.evaluate(ctx, source, options)
 			if err != nil {
-				return nil, ofEnvironment(name, err)
+				return nil, excludedEnvError(name, err)
 			}
 			declared.Add(of)
 		}
@@ -55,8 +55,8 @@ func (e *Engine) leftOut(source Source, options CompileOptions, c *ir.Compilatio
 	}
 }
 
-// ofEnvironment says why an environment was evaluated that nobody selected.
-func ofEnvironment(name string, err error) error {
+// excludedEnvError says why an environment was evaluated that nobody selected.
+func excludedEnvError(name string, err error) error {
 	typed, ok := errors.AsType[*model.Error](err)
 	if !ok {
 		return err

@@ -8,29 +8,29 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
 )
 
-// narrator tells the engine's and the request's sink of one run, one event at a time: a lock is renewed
+// dispatcher tells the engine's and the request's sink of one run, one event at a time: a lock is renewed
 // beside the work (EX-39). A sink that fails breaks nothing.
-type narrator struct {
+type dispatcher struct {
 	engine *Engine
 	sinks  []func(apply.Event)
 	mu     sync.Mutex
 	lost   bool // the loss of the lock was told
 }
 
-func (e *Engine) narrator(ofRequest func(apply.Event)) *narrator {
+func (e *Engine) newDispatcher(ofRequest func(apply.Event)) *dispatcher {
 	sinks := []func(apply.Event){e.Events, ofRequest}
-	return &narrator{engine: e, sinks: slices.DeleteFunc(sinks, func(sink func(apply.Event)) bool { return sink == nil })}
+	return &dispatcher{engine: e, sinks: slices.DeleteFunc(sinks, func(sink func(apply.Event)) bool { return sink == nil })}
 }
 
 // events is the sink of a run, nil when nobody listens.
-func (n *narrator) events() func(apply.Event) {
+func (n *dispatcher) events() func(apply.Event) {
 	if len(n.sinks) == 0 {
 		return nil
 	}
-	return n.tell
+	return n.emit
 }
 
-func (n *narrator) tell(event apply.Event) {
+func (n *dispatcher) emit(event apply.Event) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if event.Phase == lease.EventLost {
@@ -49,16 +49,16 @@ func deliver(sink func(apply.Event), event apply.Event) {
 	sink(event)
 }
 
-// ofLock tells of a lock.
-func (n *narrator) ofLock(handle lease.Handle, phase string, detail map[string]any) {
+// emitLock tells of a lock.
+func (n *dispatcher) emitLock(handle lease.Handle, phase string, detail map[string]any) {
 	if len(n.sinks) == 0 {
 		return
 	}
-	n.tell(apply.Event{RunID: handle.Fence().Holder, At: n.engine.Now(), Phase: phase, Detail: detail})
+	n.emit(apply.Event{RunID: handle.Fence().Holder, At: n.engine.Now(), Phase: phase, Detail: detail})
 }
 
-// ofRenewals tells of every renewal of a lock that tells of them itself.
-func (n *narrator) ofRenewals(handle lease.Handle) {
+// watchRenewals tells of every renewal of a lock that tells of them itself.
+func (n *dispatcher) watchRenewals(handle lease.Handle) {
 	observed, ok := handle.(lease.Observed)
 	if !ok || len(n.sinks) == 0 {
 		return
@@ -69,6 +69,6 @@ func (n *narrator) ofRenewals(handle lease.Handle) {
 		if r.Err != nil {
 			detail["error"] = r.Err.Error()
 		}
-		n.ofLock(handle, lease.EventRenew, detail)
+		n.emitLock(handle, lease.EventRenew, detail)
 	})
 }

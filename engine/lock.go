@@ -12,25 +12,25 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// holding does work under a lock and is the only way to one: it tells that the lock was
+// withLock does work under a lock and is the only way to one: it tells that the lock was
 // taken, of its renewals, of its loss and of a release that failed (EX-39), and gives it
 // back whatever happens, unless a call may still be in flight (LS-10).
-func (e *Engine) holding(ctx context.Context, locker lease.Locker, events func(apply.Event), work func(h *held) error) error {
+func (e *Engine) withLock(ctx context.Context, locker lease.Locker, events func(apply.Event), work func(h *heldLock) error) error {
 	handle, err := locker.Acquire(ctx)
 	if err != nil {
 		return err
 	}
-	h := &held{Handle: handle, narrator: e.narrator(events), inFlight: true} // until the work has returned
+	h := &heldLock{Handle: handle, dispatcher: e.newDispatcher(events), inFlight: true} // until the work has returned
 	defer func() {
 		if h.inFlight {
 			h.Abandon()
 		}
 	}()
-	h.narrator.ofLock(h, lease.EventAcquire, map[string]any{"owner": h.Fence().Holder})
-	h.narrator.ofRenewals(handle)
+	h.dispatcher.emitLock(h, lease.EventAcquire, map[string]any{"owner": h.Fence().Holder})
+	h.dispatcher.watchRenewals(handle)
 	err = work(h)
 	if lost := h.loss(); lost != nil { // the narrator drops it if the work has reported it already
-		h.narrator.ofLock(h, lease.EventLost, map[string]any{"owner": h.Fence().Holder, "reason": lost.Error()})
+		h.dispatcher.emitLock(h, lease.EventLost, map[string]any{"owner": h.Fence().Holder, "reason": lost.Error()})
 	}
 	if h.inFlight = h.abandoned; h.inFlight {
 		return err
@@ -39,8 +39,8 @@ func (e *Engine) holding(ctx context.Context, locker lease.Locker, events func(a
 }
 
 // underLock does work with the state of a place as it is under its lock.
-func (e *Engine) underLock(ctx context.Context, at Place, work func(h *held, current *state.Snapshot) error) error {
-	return e.holding(ctx, at.Locker, nil, func(h *held) error {
+func (e *Engine) underLock(ctx context.Context, at Place, work func(h *heldLock, current *state.Snapshot) error) error {
+	return e.withLock(ctx, at.Locker, nil, func(h *heldLock) error {
 		current, err := at.Load(ctx)
 		if err != nil {
 			return err
@@ -49,17 +49,17 @@ func (e *Engine) underLock(ctx context.Context, at Place, work func(h *held, cur
 	})
 }
 
-// held is a lock while work is done under it.
-type held struct {
+// heldLock is a lock while work is done under it.
+type heldLock struct {
 	lease.Handle
-	narrator  *narrator
-	refused   error // by the fence of the store, before the guard knew of the loss
-	abandoned bool  // the work left a call that may still be in flight
-	inFlight  bool
+	dispatcher *dispatcher
+	refused    error // by the fence of the store, before the guard knew of the loss
+	abandoned  bool  // the work left a call that may still be in flight
+	inFlight   bool
 }
 
 // fenced notes a write that the fence refused: the lock is another's.
-func (h *held) fenced(err error) error {
+func (h *heldLock) fenced(err error) error {
 	if model.IsKind(err, model.FencedWriteError) {
 		h.refused = err
 	}
@@ -67,7 +67,7 @@ func (h *held) fenced(err error) error {
 }
 
 // loss is why the lock is lost; nil while it is not.
-func (h *held) loss() error {
+func (h *heldLock) loss() error {
 	if err := h.Check(); err != nil {
 		return err
 	}
@@ -79,14 +79,14 @@ const releaseTimeout = 15 * time.Second
 
 // release gives the lock back. A release that fails goes with the error of the work and never
 // replaces a result, for the lock ends by itself.
-func (h *held) release(ctx context.Context, err error) error {
+func (h *heldLock) release(ctx context.Context, err error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTimeout)
 	defer cancel()
 	released := h.Release(ctx)
 	if released == nil {
 		return err
 	}
-	h.narrator.ofLock(h, lease.EventRelease, map[string]any{"error": released.Error()})
+	h.dispatcher.emitLock(h, lease.EventRelease, map[string]any{"error": released.Error()})
 	var typed *model.Error
 	if !errors.As(err, &typed) {
 		return err

@@ -32,7 +32,7 @@ func (e *Engine) MoveState(ctx context.Context, req MoveRequest) error {
 	if err != nil {
 		return err
 	}
-	return e.underLock(ctx, req.Place, func(h *held, current *state.Snapshot) error {
+	return e.underLock(ctx, req.Place, func(h *heldLock, current *state.Snapshot) error {
 		if current.Serial != req.Preview.Serial {
 			return model.Errorf(model.StateError, model.ClassTransient, "%s was written since the move was shown; nothing was moved, try again", req.Place.Label)
 		}

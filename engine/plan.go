@@ -96,9 +96,9 @@ func objections(p *plan.Plan) string {
 	return model.Listed(texts, "; ")
 }
 
-// expected compares a plan with the digest that was approved. shown is the plan that
+// checkDigest compares a plan with the digest that was approved. shown is the plan that
 // may have been approved; it makes the error say what differs.
-func expected(digest string, shown, fresh *plan.Plan) error {
+func checkDigest(digest string, shown, fresh *plan.Plan) error {
 	if digest == "" {
 		return nil
 	}

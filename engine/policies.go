@@ -9,10 +9,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/policy"
 )
 
-// judge is what plan asks of policies.
-type judge func(changes []*plan.Change, bindings []ir.PolicyBinding) (plan.PolicyVerdict, error)
+// policyCheckerFunc is what plan asks of policies.
+type policyCheckerFunc func(changes []*plan.Change, bindings []ir.PolicyBinding) (plan.PolicyVerdict, error)
 
-func (j judge) Check(changes []*plan.Change, bindings []ir.PolicyBinding) (plan.PolicyVerdict, error) {
+func (j policyCheckerFunc) Check(changes []*plan.Change, bindings []ir.PolicyBinding) (plan.PolicyVerdict, error) {
 	return j(changes, bindings)
 }
 
@@ -22,10 +22,10 @@ func (e *Engine) policies(ctx context.Context, set *policy.Set) plan.PolicyCheck
 		set = new(policy.Set)
 	}
 	schemas := e.Registry.Schemas()
-	return judge(func(changes []*plan.Change, bindings []ir.PolicyBinding) (plan.PolicyVerdict, error) {
+	return policyCheckerFunc(func(changes []*plan.Change, bindings []ir.PolicyBinding) (plan.PolicyVerdict, error) {
 		pending := make([]policy.Change, len(changes))
 		for i, c := range changes {
-			pending[i] = judged(c, schemas)
+			pending[i] = policyChange(c, schemas)
 		}
 		verdict, err := set.Judge(ctx, pending, bindings)
 		if err != nil {
@@ -48,9 +48,9 @@ func (e *Engine) policies(ctx context.Context, set *policy.Set) plan.PolicyCheck
 	})
 }
 
-// judged is a change as policies see it. The old half that an interrupted replace left is
+// policyChange is a change as policies see it. The old half that an interrupted replace left is
 // what the change takes away (EX-13).
-func judged(c *plan.Change, schemas *model.Schemas) policy.Change {
+func policyChange(c *plan.Change, schemas *model.Schemas) policy.Change {
 	out := policy.Change{
 		NodeID: c.NodeID, Type: model.TypeOf(c.NodeID), Action: string(c.Action),
 		Conditional: c.Conditional, ChangedFields: c.ChangedFields,

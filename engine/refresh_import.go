@@ -25,18 +25,18 @@ func (e *Engine) Refresh(ctx context.Context, req RefreshRequest) (*apply.Drift,
 		return r.Run(ctx, req.Snapshot)
 	}
 	var drift *apply.Drift
-	err := e.recording(ctx, req.Place, func(record *apply.Record, now *state.Snapshot) error {
+	err := e.withRecord(ctx, req.Place, func(record *apply.Record, now *state.Snapshot) error {
 		r.Record, r.Owner = record, recordedOwner(req.Owner, now)
 		var err error
-		drift, err = r.Run(ctx, known(req.Snapshot, now))
+		drift, err = r.Run(ctx, commonRows(req.Snapshot, now))
 		return err
 	})
 	return drift, err
 }
 
-// known are the rows of now that before had as well: what vanished meanwhile is not
+// commonRows are the rows of now that before had as well: what vanished meanwhile is not
 // brought back, and what appeared is left for the next time (RF-6).
-func known(before, now *state.Snapshot) *state.Snapshot {
+func commonRows(before, now *state.Snapshot) *state.Snapshot {
 	s := *now
 	s.Rows = make(map[string]*state.Row, len(now.Rows))
 	for id, row := range now.Rows {
@@ -72,7 +72,7 @@ func (e *Engine) Import(ctx context.Context, req ImportRequest) (*apply.ImportRe
 		return m.Run(ctx, snapshot, requests)
 	}
 	var report *apply.ImportReport
-	err = e.recording(ctx, req.Place, func(record *apply.Record, now *state.Snapshot) error {
+	err = e.withRecord(ctx, req.Place, func(record *apply.Record, now *state.Snapshot) error {
 		m.Record, m.Owner = record, recordedOwner(req.Owner, now)
 		var err error
 		report, err = m.Run(ctx, now, requests)
@@ -112,11 +112,11 @@ func isNodeID(pattern string) bool {
 	return model.LocalName(pattern) != "" && model.TypeOf(pattern) != "" && !slices.ContainsFunc([]rune(pattern), func(r rune) bool { return r == '*' || r == '?' || r == '[' })
 }
 
-// recording does work under the lock, over the state as it is under it.
-func (e *Engine) recording(ctx context.Context, at Place, work func(record *apply.Record, now *state.Snapshot) error) error {
-	return e.underLock(ctx, at, func(h *held, now *state.Snapshot) error {
+// withRecord does work under the lock, over the state as it is under it.
+func (e *Engine) withRecord(ctx context.Context, at Place, work func(record *apply.Record, now *state.Snapshot) error) error {
+	return e.underLock(ctx, at, func(h *heldLock, now *state.Snapshot) error {
 		return h.fenced(work(&apply.Record{
-			Store: at.Store, Partition: at.Partition, Lease: h, Timeout: e.nodeTimeout(), Now: e.Now, Events: h.narrator.events(),
+			Store: at.Store, Partition: at.Partition, Lease: h, Timeout: e.nodeTimeout(), Now: e.Now, Events: h.dispatcher.events(),
 		}, now))
 	})
 }

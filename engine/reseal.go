@@ -35,19 +35,19 @@ func Imported(s ImportSecrets, newID func() string) func(context.Context, *state
 				row.SecretDigests[field] = s.AdoptDigest(digest)
 			}
 		}
-		return resealed(snapshot, s.Adopt)
+		return resealOutputs(snapshot, s.Adopt)
 	}
 }
 
-// rebound is the snapshot with what is sealed in it bound to the partition that it is
+// resealFor is the snapshot with what is sealed in it bound to the partition that it is
 // brought to. It is run under the lock of that partition. Within one partition it is as it
 // was, for which no key is needed.
-func (e *Engine) rebound(s *state.Snapshot, from, to Place) (*state.Snapshot, error) {
+func (e *Engine) resealFor(s *state.Snapshot, from, to Place) (*state.Snapshot, error) {
 	if from.Partition == to.Partition {
 		return s, nil
 	}
-	out := copied(s)
-	return out, resealed(out, func(v any, owner, field string) (any, error) {
+	out := cloneSnapshot(s)
+	return out, resealOutputs(out, func(v any, owner, field string) (any, error) {
 		switch {
 		case !model.HoldsSealed(v):
 			return v, nil
@@ -69,8 +69,8 @@ func unsealable(from, to Place) error {
 		"it is sealed for %s, and there is no key to open it and to seal it for %s; provide the install keys of both", from.Label, to.Label)
 }
 
-// resealed gives all outputs of a snapshot to reseal, in place, with what they are bound to.
-func resealed(s *state.Snapshot, reseal func(v any, owner, field string) (any, error)) error {
+// resealOutputs gives all outputs of a snapshot to reseal, in place, with what they are bound to.
+func resealOutputs(s *state.Snapshot, reseal func(v any, owner, field string) (any, error)) error {
 	for _, row := range s.Halves() {
 		for _, field := range slices.Sorted(maps.Keys(row.Outputs)) {
 			v, err := reseal(row.Outputs[field], row.RowUID, field)
@@ -92,7 +92,7 @@ func resealed(s *state.Snapshot, reseal func(v any, owner, field string) (any, e
 	return nil
 }
 
-func copied(s *state.Snapshot) *state.Snapshot {
+func cloneSnapshot(s *state.Snapshot) *state.Snapshot {
 	out := state.NewSnapshot()
 	out.Serial, out.InstallationID = s.Serial, s.InstallationID
 	for id, row := range s.Rows {

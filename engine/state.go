@@ -24,7 +24,7 @@ type RecordedNode struct {
 
 // ListState lists the rows and the old halves of unfinished replaces, by id.
 func ListState(s *state.Snapshot) []RecordedNode {
-	rows := recorded(s)
+	rows := allRows(s)
 	list := make([]RecordedNode, 0, len(rows))
 	for _, id := range slices.Sorted(maps.Keys(rows)) {
 		r := rows[id]
@@ -35,15 +35,15 @@ func ListState(s *state.Snapshot) []RecordedNode {
 
 // ShowState is one recorded row. Its sealed outputs are sealed.
 func ShowState(s *state.Snapshot, id string) (*state.Row, error) {
-	if row := recorded(s)[id]; row != nil {
+	if row := allRows(s)[id]; row != nil {
 		return row, nil
 	}
 	return nil, unknownNodes([]string{id})
 }
 
-// recorded is everything that is recorded, the old half of a replace under the id that
+// allRows is everything that is recorded, the old half of a replace under the id that
 // plans show it by.
-func recorded(s *state.Snapshot) map[string]*state.Row {
+func allRows(s *state.Snapshot) map[string]*state.Row {
 	rows := maps.Clone(s.Rows)
 	if rows == nil {
 		rows = map[string]*state.Row{}
@@ -71,7 +71,7 @@ func quoted(ids []string) string {
 // RemovableState is what a removal of these ids would forget. Ids that are not recorded
 // are refused, all of them named, and so are guarded ones without force (RF-22).
 func RemovableState(s *state.Snapshot, ids []string, force bool) ([]*state.Row, error) {
-	rows := recorded(s)
+	rows := allRows(s)
 	var found []*state.Row
 	var unknown, guarded []string
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
@@ -102,12 +102,12 @@ func (e *Engine) RemoveState(ctx context.Context, at Place, preview *state.Snaps
 	if _, err := RemovableState(preview, ids, force); err != nil {
 		return err
 	}
-	return e.underLock(ctx, at, func(h *held, current *state.Snapshot) error {
+	return e.underLock(ctx, at, func(h *heldLock, current *state.Snapshot) error {
 		if _, err := RemovableState(current, ids, force); err != nil {
 			return err
 		}
 		if keep != nil {
-			if err := refuseGained(at, preview, current); err != nil {
+			if err := refuseNewRows(at, preview, current); err != nil {
 				return err
 			}
 			if err := keep(ctx, current); err != nil {
@@ -126,11 +126,11 @@ func (e *Engine) RemoveState(ctx context.Context, at Place, preview *state.Snaps
 	})
 }
 
-// refuseGained refuses a state that has rows which it had not when it was looked at.
-func refuseGained(at Place, before, now *state.Snapshot) error {
-	had := recorded(before)
+// refuseNewRows refuses a state that has rows which it had not when it was looked at.
+func refuseNewRows(at Place, before, now *state.Snapshot) error {
+	had := allRows(before)
 	var gained []string
-	for id := range recorded(now) {
+	for id := range allRows(now) {
 		if had[id] == nil {
 			gained = append(gained, id)
 		}
@@ -143,7 +143,7 @@ func refuseGained(at Place, before, now *state.Snapshot) error {
 }
 
 // commitState writes under the lock, unless it was lost meanwhile.
-func (e *Engine) commitState(ctx context.Context, at Place, h *held, batch state.Batch) error {
+func (e *Engine) commitState(ctx context.Context, at Place, h *heldLock, batch state.Batch) error {
 	if err := h.Check(); err != nil {
 		return err
 	}

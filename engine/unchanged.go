@@ -48,7 +48,7 @@ func (e *Engine) Unchanged(ctx context.Context, req UnchangedRequest) (serial in
 // true for: a plan of everything that has nothing to do and nothing to say. Any other plan
 // leaves the partition as it is. The plan may be of a snapshot that is not the newest.
 func (e *Engine) Remember(ctx context.Context, partition string, store state.Marks, owner model.Owner, p *plan.Plan) error {
-	if !quiet(p) {
+	if !isEmptyPlan(p) {
 		return nil
 	}
 	mark, err := e.markOf(p.Compilation, owner)
@@ -58,10 +58,10 @@ func (e *Engine) Remember(ctx context.Context, partition string, store state.Mar
 	return store.Mark(ctx, partition, p.Snapshot.Serial, mark)
 }
 
-// quiet reports whether nothing at all comes of a plan of everything.
-func quiet(p *plan.Plan) bool {
+// isEmptyPlan reports whether nothing at all comes of a plan of everything.
+func isEmptyPlan(p *plan.Plan) bool {
 	return p.Compilation != nil && len(p.Targets)+len(p.Replace) == 0 && !p.SecretsSkipped &&
-		!p.LooksBeyond && p.Refused == nil && !p.Blocked && len(p.Violations)+len(p.Warnings)+len(p.Contradicted) == 0 &&
+		!p.ReadsExcluded && p.Refused == nil && !p.Blocked && len(p.Violations)+len(p.Warnings)+len(p.OutputDrift) == 0 &&
 		!p.Runs() && p.Moves == nil && len(p.Outputs.Unresolved) == 0
 }
 
@@ -74,13 +74,13 @@ const markFormat = 2
 // data source reads, on whether values are sealed, and with which key.
 func (e *Engine) markOf(c *ir.Compilation, owner model.Owner) (string, error) {
 	for i := range c.Document.Nodes {
-		if !e.settled(&c.Document.Nodes[i]) {
+		if !e.selfContained(&c.Document.Nodes[i]) {
 			return "", nil
 		}
 	}
 	outputs, edges := []any{}, []any{}
 	for _, o := range c.Outputs {
-		if foreign(o.Value) {
+		if readsExternal(o.Value) {
 			return "", nil
 		}
 		outputs = append(outputs, []any{o.Key, o.Value, o.Environment})
@@ -110,8 +110,8 @@ func (e *Engine) markOf(c *ir.Compilation, owner model.Owner) (string, error) {
 	return ir.SHA256(text), nil
 }
 
-// settled reports whether the plan of a node depends on nothing but the node and its row.
-func (e *Engine) settled(n *ir.Node) bool {
+// selfContained reports whether the plan of a node depends on nothing but the node and its row.
+func (e *Engine) selfContained(n *ir.Node) bool {
 	schema := e.Registry.Schemas().Type(n.Type)
 	if schema == nil || n.Kind != model.KindResource || schema.Kind != model.KindResource {
 		return false
@@ -122,18 +122,18 @@ func (e *Engine) settled(n *ir.Node) bool {
 		}
 	}
 	for _, v := range n.Properties {
-		if foreign(v) {
+		if readsExternal(v) {
 			return false
 		}
 	}
 	return true
 }
 
-// foreign reports whether a value holds a secret or an output of another Stack.
-func foreign(v model.Value) bool {
+// readsExternal reports whether a value holds a secret or an output of another Stack.
+func readsExternal(v model.Value) bool {
 	switch v := v.(type) {
 	case []any:
-		return slices.ContainsFunc(v, foreign)
+		return slices.ContainsFunc(v, readsExternal)
 	case map[string]any:
 		_, secret := model.AsSecretRef(v)
 		_, output := model.AsStackOutput(v)
@@ -141,7 +141,7 @@ func foreign(v model.Value) bool {
 			return true
 		}
 		for _, item := range v {
-			if foreign(item) {
+			if readsExternal(item) {
 				return true
 			}
 		}

@@ -23,16 +23,16 @@ func (t *task) create(ctx context.Context, c *plan.Change) error {
 
 // createOver makes a node over what an earlier try of it left, if any.
 func (t *task) createOver(ctx context.Context, row *state.Row, inputs map[string]any, left *state.Row) error {
-	if left != nil && t.resolver.movedAway(left, row, inputs) {
+	if left != nil && t.resolver.cannotResume(left, row, inputs) {
 		if err := t.caller.deletable(left); err != nil {
 			return err
 		}
-		return t.remake(ctx, row, inputs, left)
+		return t.destroyThenCreate(ctx, row, inputs, left)
 	}
 	if err := t.journal.writeAhead(row, left); err != nil {
 		return err
 	}
-	return t.caller.make(ctx, row, inputs, left, writtenAhead)
+	return t.caller.create(ctx, row, inputs, left, writtenAhead)
 }
 
 // replace destroys the recorded half of a node and makes it anew, in the order that the
@@ -54,17 +54,17 @@ func (t *task) replaceWith(ctx context.Context, c *plan.Change, inputs map[strin
 	}
 	switch {
 	case c.CreateBeforeDestroy && c.PendingDestroy != nil:
-		return t.finishFirst(ctx, c, inputs, row)
+		return t.resumeCreateFirst(ctx, c, inputs, row)
 	case c.CreateBeforeDestroy:
-		return t.replaceFirst(ctx, c, inputs, row)
+		return t.replaceCreateFirst(ctx, c, inputs, row)
 	case t.ledger.early[c.NodeID] != nil:
 		return t.replaceEarly(ctx, c, inputs, row)
 	case c.PendingDestroy != nil:
-		return t.finish(ctx, c, inputs, row)
+		return t.resumeReplace(ctx, c, inputs, row)
 	}
-	err := t.settle(ctx, c.NodeID, t.plan.Snapshot.Pending[c.NodeID])
+	err := t.destroyPending(ctx, c.NodeID, t.plan.Snapshot.Pending[c.NodeID])
 	if err == nil {
-		err = t.remake(ctx, row, inputs, c.Prior)
+		err = t.destroyThenCreate(ctx, row, inputs, c.Prior)
 	}
 	return t.done(row, err, &t.ledger.report.Replaced, undo{kind: undoReplaced, prior: c.Prior, node: c.Desired})
 }
@@ -77,24 +77,24 @@ func (t *task) replaceEarly(ctx context.Context, c *plan.Change, inputs map[stri
 	if c.PendingDestroy != nil && t.plan.Snapshot.Rows[c.NodeID] != nil { // an earlier run may have tried it
 		err = t.createOver(ctx, row, inputs, ahead)
 	} else if err = t.journal.writeAhead(row, ahead); err == nil {
-		err = t.caller.make(ctx, row, inputs, nil, writtenAhead)
+		err = t.caller.create(ctx, row, inputs, nil, writtenAhead)
 	}
 	return t.done(row, err, &t.ledger.report.Replaced, undo{kind: undoCreated, node: c.Desired})
 }
 
-// finish goes on with a destroy-first replace that an earlier run began, from its entry
+// resumeReplace goes on with a destroy-first replace that an earlier run began, from its entry
 // (EX-13).
-func (t *task) finish(ctx context.Context, c *plan.Change, inputs map[string]any, row *state.Row) error {
+func (t *task) resumeReplace(ctx context.Context, c *plan.Change, inputs map[string]any, row *state.Row) error {
 	primary, entry := t.plan.Snapshot.Rows[c.NodeID], t.plan.Snapshot.Pending[c.NodeID]
 	var err error
-	if primary != nil && t.resolver.movedAway(primary, row, inputs) {
+	if primary != nil && t.resolver.cannotResume(primary, row, inputs) {
 		// The config changed after the interruption: there may be two old halves.
 		if err = t.caller.destroyOld(ctx, entry, notWrittenAhead); err == nil {
-			err = t.remake(ctx, row, inputs, primary)
+			err = t.destroyThenCreate(ctx, row, inputs, primary)
 		}
 	} else if err = t.journal.writeAhead(row, primary); err == nil {
 		if err = t.caller.destroyOld(ctx, entry, writtenAhead); err == nil {
-			err = goneAlready(t.caller.make(ctx, row, inputs, primary, notWrittenAhead), entry.Row)
+			err = withDeletedHint(t.caller.create(ctx, row, inputs, primary, notWrittenAhead), entry.Row)
 		}
 	}
 	return t.done(row, err, &t.ledger.report.Replaced, undo{kind: undoReplaced, prior: entry.Row, node: c.Desired})
@@ -109,9 +109,9 @@ func oldHalf(c *plan.Change) *state.Row {
 	return c.Prior
 }
 
-// remake records the old half beside the new row in one write, then destroys the one
+// destroyThenCreate records the old half beside the new row in one write, then destroys the one
 // and makes the other (EX-11).
-func (t *task) remake(ctx context.Context, row *state.Row, inputs map[string]any, old *state.Row) error {
+func (t *task) destroyThenCreate(ctx context.Context, row *state.Row, inputs map[string]any, old *state.Row) error {
 	row.Status, row.Attempt = state.StatusCreating, t.NewID()
 	entry := &state.PendingDestroy{NodeID: row.ID, Row: old, Mode: state.DestroyBeforeCreate}
 	if err := t.journal.ahead(state.Batch{PutRows: []*state.Row{row}, PutPending: []*state.PendingDestroy{entry}}); err != nil {
@@ -120,20 +120,20 @@ func (t *task) remake(ctx context.Context, row *state.Row, inputs map[string]any
 	if err := t.caller.destroyOld(ctx, entry, writtenAhead); err != nil {
 		return err
 	}
-	return goneAlready(t.caller.make(ctx, row, inputs, nil, notWrittenAhead), old)
+	return withDeletedHint(t.caller.create(ctx, row, inputs, nil, notWrittenAhead), old)
 }
 
-// goneAlready is the error of a create whose old half was deleted before it, with what that
+// withDeletedHint is the error of a create whose old half was deleted before it, with what that
 // means: nothing stands for the node until it is made again. nil stays nil (EX-11).
-func goneAlready(err error, old *state.Row) error {
+func withDeletedHint(err error, old *state.Row) error {
 	if err == nil || old.Kind == model.KindData {
 		return err
 	}
-	return hinted(err, "the old object of "+old.ID+" is deleted already; the next apply makes the node again")
+	return withHint(err, "the old object of "+old.ID+" is deleted already; the next apply makes the node again")
 }
 
-// hinted is an error with a hint behind those that it has.
-func hinted(err error, hint string) *model.Error {
+// withHint is an error with a hint behind those that it has.
+func withHint(err error, hint string) *model.Error {
 	e := *asError(err)
 	if e.Hint != "" {
 		hint = e.Hint + "; " + hint
@@ -148,7 +148,7 @@ func (t *task) update(ctx context.Context, c *plan.Change) error {
 	if err != nil {
 		return err
 	}
-	if c.Prior.InputHash == "" && t.resolver.movedOn(c.Prior, row, inputs) {
+	if c.Prior.InputHash == "" && t.resolver.identityChanged(c.Prior, row, inputs) {
 		return t.putOff(c)
 	}
 	if err := t.accept(c, inputs); err != nil {
@@ -179,7 +179,7 @@ func (t *task) updateWith(ctx context.Context, c *plan.Change, inputs map[string
 			"%s ignores changes of '%s', which cannot change in place, and what that field refers to has another value now; "+
 				"replace the node, or take the field out of ignore_changes", row.ID, field), "update", row)
 	}
-	before, err := t.Secrets.opened(c.Prior)
+	before, err := t.Secrets.plainOutputs(c.Prior)
 	if err != nil {
 		return err
 	}
@@ -192,22 +192,22 @@ func (t *task) updateWith(ctx context.Context, c *plan.Change, inputs map[string
 	outputs, err := t.caller.mutate(ctx, "update", row, writtenAhead, request, model.Operations.Update)
 	merged := overlaid(before, outputs)
 	if err != nil {
-		return t.notUpdated(ctx, err, c.Prior, merged)
+		return t.recordFailedUpdate(ctx, err, c.Prior, merged)
 	}
 	row.Outputs, row.Attempt = merged, c.Prior.Attempt
 	return t.done(row, nil, &t.ledger.report.Updated, undo{kind: undoUpdated, prior: c.Prior, node: c.Desired})
 }
 
-// notUpdated records what a failed update leaves: the row as it was, so that the next
+// recordFailedUpdate records what a failed update leaves: the row as it was, so that the next
 // plan updates again, with the outputs that came back. One that was cut short stays
 // poisoned, for nobody knows what it did.
-func (t *task) notUpdated(ctx context.Context, failure error, prior *state.Row, outputs map[string]any) error {
+func (t *task) recordFailedUpdate(ctx context.Context, failure error, prior *state.Row, outputs map[string]any) error {
 	row := *prior
 	row.Outputs = outputs
 	if outcomeUnknown(ctx, failure) {
 		row.InputHash = ""
 	}
-	return t.journal.alongside(failure, state.Batch{PutRows: []*state.Row{&row}})
+	return t.journal.commitAfterFailure(failure, state.Batch{PutRows: []*state.Row{&row}})
 }
 
 // done makes the outputs of a node known, notes how to undo it, reports it and confirms
@@ -223,7 +223,7 @@ func (t *task) done(row *state.Row, err error, list *[]string, u undo) error {
 		t.ledger.undos = append(t.ledger.undos, u)
 		*list = append(*list, row.ID)
 	})
-	t.yield(row)
+	t.releaseSlot(row)
 	if err := t.journal.confirm(row); err != nil || t.Retain == nil {
 		return err
 	}

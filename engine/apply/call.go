@@ -55,22 +55,22 @@ func (cl *caller) mutate(ctx context.Context, op string, row *state.Row, proved 
 	if err != nil {
 		return nil, failed(err, op, row)
 	}
-	if err := cl.allowed(proved); err != nil {
+	if err := cl.checkFence(proved); err != nil {
 		return nil, err
 	}
 	ctx, cancel := cl.sessions.deadline(ctx, op, row)
 	defer cancel()
 	guard := cl.guard(ctx)
 	request.Guard, request.Progress = guard, cl.progress(ctx, op, row.ID)
-	outputs, returned, err := within(ctx, cl.DrainGrace, func(ctx context.Context) (model.Outputs, error) { return call(operations, ctx, request) })
+	outputs, returned, err := callWithGrace(ctx, cl.DrainGrace, func(ctx context.Context) (model.Outputs, error) { return call(operations, ctx, request) })
 	if !returned {
 		cl.ledger.note(func() { cl.ledger.report.Abandoned = append(cl.ledger.report.Abandoned, row.ID) })
 	}
-	if lost := cl.lostBy(guard, op, row); lost != nil {
+	if lost := cl.lockLossAfter(guard, op, row); lost != nil {
 		return nil, lost
 	}
 	if err != nil {
-		err = failedCall(ctx, cl.cutShort(ctx, err, op, row), op, row, request)
+		err = failedCall(ctx, cl.explainCancel(ctx, err, op, row), op, row, request)
 	}
 	clean, bad := storableOutputs(outputs)
 	if bad != nil && err == nil {
@@ -93,10 +93,10 @@ func (cl *caller) progress(call context.Context, op, id string) func(string) {
 	}
 }
 
-// allowed is the gate before a mutation: the fence, with all that the store looks at beside
+// checkFence is the gate before a mutation: the fence, with all that the store looks at beside
 // it, unless a write-ahead has just proved it, and last the guard of the lock, for the store
 // may have taken its time (EX-18).
-func (cl *caller) allowed(proved bool) error {
+func (cl *caller) checkFence(proved bool) error {
 	if !proved {
 		if err := cl.journal.probe(); err != nil {
 			return err
@@ -116,10 +116,10 @@ func (cl *caller) guard(ctx context.Context) *model.Guard {
 	})
 }
 
-// lostBy is the loss of the lock, if the run lost it by the end of a call, whatever came of
+// lockLossAfter is the loss of the lock, if the run lost it by the end of a call, whatever came of
 // that. A call that may have changed something since is named: nobody else learns of it, for
 // who holds the lock now may have looked before (EX-18).
-func (cl *caller) lostBy(guard *model.Guard, op string, row *state.Row) error {
+func (cl *caller) lockLossAfter(guard *model.Guard, op string, row *state.Row) error {
 	if cl.Lease.Check() == nil && cl.control.loss() == nil {
 		return nil
 	}
@@ -131,8 +131,8 @@ func (cl *caller) lostBy(guard *model.Guard, op string, row *state.Row) error {
 	return lost
 }
 
-// cutShort says why a call failed: by itself, by its time, or because the run ended.
-func (cl *caller) cutShort(ctx context.Context, err error, op string, row *state.Row) error {
+// explainCancel says why a call failed: by itself, by its time, or because the run ended.
+func (cl *caller) explainCancel(ctx context.Context, err error, op string, row *state.Row) error {
 	switch cause := context.Cause(ctx); {
 	case cause == nil, errors.As(cause, new(timeoutError)):
 		return err
@@ -166,10 +166,10 @@ func failed(err error, op string, row *state.Row) error {
 	return &e
 }
 
-// within makes a call that may neither hang nor panic: once ctx has ended, the call has
+// callWithGrace makes a call that may neither hang nor panic: once ctx has ended, the call has
 // the grace to return; after it, returned is false and the call is left to itself
 // (EX-33).
-func within[T any](ctx context.Context, grace time.Duration, call func(context.Context) (T, error)) (result T, returned bool, err error) {
+func callWithGrace[T any](ctx context.Context, grace time.Duration, call func(context.Context) (T, error)) (result T, returned bool, err error) {
 	type answer struct {
 		result T
 		err    error

@@ -8,14 +8,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// located is an error if something by which a provider finds what a row stands for lies
+// checkIdentityDecrypts is an error if something by which a provider finds what a row stands for lies
 // sealed and does not open. Handed over as absent, it would make the provider say that
 // nothing is there, and what exists would be forgotten. What is merely confidential, or a
 // secret that does not resolve any more, keeps nothing from going (EX-17, X-23).
-func (s Secrets) located(row *state.Row, schemas *model.Schemas, snapshot *state.Snapshot) error {
+func (s Secrets) checkIdentityDecrypts(row *state.Row, schemas *model.Schemas, snapshot *state.Snapshot) error {
 	schema := schemas.Type(row.Type)
 	for _, name := range slices.Sorted(maps.Keys(row.Outputs)) {
-		if v := row.Outputs[name]; model.IsSealed(v) && outputLocates(schema, name) {
+		if v := row.Outputs[name]; model.IsSealed(v) && outputIdentifies(schema, name) {
 			if _, err := s.unseal(v, row.RowUID, name); err != nil {
 				return unreadable(row, err)
 			}
@@ -25,8 +25,8 @@ func (s Secrets) located(row *state.Row, schemas *model.Schemas, snapshot *state
 		return nil // the inputs are not what it is found by
 	}
 	for _, name := range slices.Sorted(maps.Keys(row.Properties)) {
-		if schema == nil || inputLocates(schema, name) {
-			if err := s.legible(row.Properties[name], snapshot); err != nil {
+		if schema == nil || inputIdentifies(schema, name) {
+			if err := s.checkRefsDecrypt(row.Properties[name], snapshot); err != nil {
 				return unreadable(row, err)
 			}
 		}
@@ -39,20 +39,20 @@ func unreadable(row *state.Row, err error) error {
 	return model.Errorf(model.KindOf(err), model.ClassOf(err), "what is recorded of %s cannot be read: %w", row.ID, err)
 }
 
-// outputLocates reports whether a provider may find a resource by an output: by the one that
+// outputIdentifies reports whether a provider may find a resource by an output: by the one that
 // its type names, by an input that comes back, or, where the type says nothing, by any.
-func outputLocates(schema *model.ResourceType, name string) bool {
-	return schema == nil || name == schema.IdentityField || inputLocates(schema, name) ||
+func outputIdentifies(schema *model.ResourceType, name string) bool {
+	return schema == nil || name == schema.IdentityField || inputIdentifies(schema, name) ||
 		schema.IdentityField == "" && schema.Address == nil
 }
 
-func inputLocates(schema *model.ResourceType, name string) bool {
+func inputIdentifies(schema *model.ResourceType, name string) bool {
 	f := schema.Field(name)
 	return f != nil && (f.Mutability == model.Immutable || f.PhysicalName)
 }
 
-// legible is an error if a value reads something recorded that lies sealed and does not open.
-func (s Secrets) legible(v any, snapshot *state.Snapshot) error {
+// checkRefsDecrypt is an error if a value reads something recorded that lies sealed and does not open.
+func (s Secrets) checkRefsDecrypt(v any, snapshot *state.Snapshot) error {
 	var failure error
 	open := func(v any, owner, field string) {
 		if failure == nil && model.IsSealed(v) {

@@ -13,7 +13,7 @@ func (r *Run) ApplyUnscrubbed(ctx context.Context, p *plan.Plan, deaf bool) (*Re
 	defer x.control.end()
 	x.Secrets.Scrub, x.Secrets.Holds = nil, nil
 	if deaf {
-		x.Secrets.told = nil
+		x.Secrets.redactor = nil
 	}
 	err := x.Secrets.scrubbed(x.phases(ctx))
 	x.scrubReport()
@@ -22,18 +22,18 @@ func (r *Run) ApplyUnscrubbed(ctx context.Context, p *plan.Plan, deaf bool) (*Re
 
 // Scrubbed is a text from which a run that was told the values takes them.
 func Scrubbed(text string, values ...any) string {
-	c := &confidences{}
+	c := &redactor{}
 	for _, v := range values {
-		c.tell(v)
+		c.add(v)
 	}
 	return c.scrub(text)
 }
 
 // ScrubbedError is an error without what a run was told.
 func ScrubbedError(err error, values ...any) error {
-	s := Secrets{}.listening()
+	s := Secrets{}.withRedactor()
 	for _, v := range values {
-		s.told.tell(v)
+		s.redactor.add(v)
 	}
 	return s.scrubbed(err)
 }

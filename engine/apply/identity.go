@@ -7,21 +7,21 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// movedOn reports whether what a node is to become is another object: a row that is marked
+// identityChanged reports whether what a node is to become is another object: a row that is marked
 // for a look is planned as an update also where what it refers to changes in the same run
 // and only now it shows that no update can do it.
-func (res *resolver) movedOn(prior, row *state.Row, inputs map[string]any) bool {
+func (res *resolver) identityChanged(prior, row *state.Row, inputs map[string]any) bool {
 	if prior.Kind == model.KindData {
 		return false
 	}
-	same, known := res.identities(prior, row, inputs)
+	same, known := res.sameIdentity(prior, row, inputs)
 	return known && !same
 }
 
-// oneObject reports whether a recorded half and what inputs describe would be one object in
+// sameObject reports whether a recorded half and what inputs describe would be one object in
 // the world: of one address, or of one identity. Planning finds it where that is
 // written out (PL-11).
-func (res *resolver) oneObject(old *state.Row, inputs map[string]any) bool {
+func (res *resolver) sameObject(old *state.Row, inputs map[string]any) bool {
 	schema := res.Schemas.Type(old.Type)
 	if schema == nil {
 		return false
@@ -42,24 +42,24 @@ func (res *resolver) oneObject(old *state.Row, inputs map[string]any) bool {
 	return len(identity) > 0
 }
 
-// movedAway reports whether what a row being created stands for cannot become what the next
+// cannotResume reports whether what a row being created stands for cannot become what the next
 // row does. It may have another identity: an immutable field of it is known to differ, and
 // creating over it would leave it behind with nobody who knows of it. Or a delete may have
 // got to it before anybody knew it by its outputs, so that its attempt must not be repeated.
-func (res *resolver) movedAway(left, row *state.Row, inputs map[string]any) bool {
+func (res *resolver) cannotResume(left, row *state.Row, inputs map[string]any) bool {
 	if left.Kind == model.KindData {
 		return false
 	}
 	if left.InputHash == "" && left.Attempt != "" {
 		return true
 	}
-	same, known := res.identities(left, row, inputs)
+	same, known := res.sameIdentity(left, row, inputs)
 	return known && !same
 }
 
-// identities compares a recorded half with the next row by their immutable fields. known
+// sameIdentity compares a recorded half with the next row by their immutable fields. known
 // is false where one of them is not known and none differs.
-func (res *resolver) identities(left, row *state.Row, inputs map[string]any) (same, known bool) {
+func (res *resolver) sameIdentity(left, row *state.Row, inputs map[string]any) (same, known bool) {
 	schema := res.Schemas.Type(left.Type)
 	if schema == nil {
 		return false, false

@@ -101,7 +101,7 @@ func Importable(doc *ir.Document, schemas *model.Schemas, s *state.Snapshot) []I
 // written and a lost lock end the import, with what was done so far beside the error.
 func (m *Import) Run(ctx context.Context, s *state.Snapshot, requests []ImportRequest) (*ImportReport, error) {
 	listening := *m
-	listening.Secrets = m.Secrets.listening()
+	listening.Secrets = m.Secrets.withRedactor()
 	report, err := listening.run(ctx, s, requests)
 	for i := range report.Nodes {
 		report.Nodes[i].Detail = listening.Secrets.scrub(report.Nodes[i].Detail)
@@ -233,7 +233,7 @@ func (x *importing) adopt(r ImportRequest) (*ImportedNode, error) {
 func (x *importing) inputs(n *ir.Node) (map[string]any, error) {
 	inputs, err := x.values.Concrete(n.Properties)
 	if err != nil {
-		if sealed := x.Secrets.legible(n.Properties, &state.Snapshot{Rows: x.rows, Outputs: x.snapshot.Outputs}); sealed != nil {
+		if sealed := x.Secrets.checkRefsDecrypt(n.Properties, &state.Snapshot{Rows: x.rows, Outputs: x.snapshot.Outputs}); sealed != nil {
 			err = sealed // rather than that there is no value
 		}
 		return nil, err
@@ -326,7 +326,7 @@ func (x *importing) source() fs.FS { return x.Compilation.Source }
 
 // compare notes what differs from the config, and what will be recorded (RF-13).
 func (x *importing) compare(node *ImportedNode, row *state.Row, inputs map[string]any, live model.Observed) {
-	secret := x.sealer().shownSecret(row, inputs, live)
+	secret := x.sealer().hiddenFields(row, inputs, live)
 	_, node.Unobserved = coverage(row.Properties, live)
 	for _, key := range slices.Sorted(maps.Keys(live)) {
 		want, input := inputs[key]
@@ -387,7 +387,7 @@ func (x *importing) write(row *state.Row, n *ir.Node) error {
 	if row.SecretDigests, err = x.Secrets.secretDigests(change, row.RowUID, x.snapshot.Outputs, x.values.Secret); err != nil {
 		return err
 	}
-	if row.RefDigests, err = plan.RefDigests(n, x.Schemas, x.values, x.sealer().covert, x.Secrets.salt()); err != nil {
+	if row.RefDigests, err = plan.RefDigests(n, x.Schemas, x.values, x.sealer().isSecretOutput, x.Secrets.salt()); err != nil {
 		return err
 	}
 	batch := state.Batch{PutRows: []*state.Row{row}}

@@ -23,8 +23,8 @@ type journal struct {
 	sessions *sessions
 	scope    map[string]bool // ids that may be written
 
-	unwritable atomic.Bool // the store did not take a write, and need not take the next one
-	doubted    atomic.Bool // it has failed or refused a request: no proof is shared any more
+	unwritable  atomic.Bool // the store did not take a write, and need not take the next one
+	storeFailed atomic.Bool // it has failed or refused a request: no proof is shared any more
 
 	mu       sync.Mutex
 	written  map[string]*state.Row // rows that this run wrote, as they are now; nil = deleted
@@ -48,17 +48,17 @@ func (j *journal) commit(batch state.Batch) error {
 	}
 	ctx, cancel := context.WithTimeout(j.control.writes, j.NodeTimeout)
 	defer cancel()
-	err := j.persist(ctx, func() error { return j.Store.Commit(ctx, j.Partition, fence, batch) })
+	err := j.retry(ctx, func() error { return j.Store.Commit(ctx, j.Partition, fence, batch) })
 	if model.IsKind(err, model.FencedWriteError) {
 		return j.control.lose(err)
 	}
 	if err != nil && j.control.writes.Err() != nil {
-		return j.lostOver(err)
+		return j.lockLossDuring(err)
 	}
 	switch {
 	case err == nil:
 		j.keep(batch)
-	case noStore(err):
+	case isStoreFailure(err):
 		j.unwritable.Store(true)
 	}
 	return stateError(err)
@@ -74,19 +74,19 @@ func (j *journal) confirm(row *state.Row, others ...*state.Row) error {
 	unconfirmed := *row
 	stored := j.row(row.ID)
 	unconfirmed.Status, unconfirmed.WasConfirmed = state.StatusCreating, stored != nil && !stored.Unconfirmed()
-	return j.alongside(err, state.Batch{PutRows: append([]*state.Row{&unconfirmed}, others...)})
+	return j.commitAfterFailure(err, state.Batch{PutRows: append([]*state.Row{&unconfirmed}, others...)})
 }
 
-// noStore reports whether a write failed for the store and not for what was written.
-func noStore(err error) bool {
+// isStoreFailure reports whether a write failed for the store and not for what was written.
+func isStoreFailure(err error) bool {
 	return errors.Is(err, state.ErrUnavailable) || errors.Is(err, state.ErrUnwritable)
 }
 
-// lostOver is that the lock ended while a write was tried, with why the write did not succeed
+// lockLossDuring is that the lock ended while a write was tried, with why the write did not succeed
 // until then: a store that takes no write takes no renewal either.
-func (j *journal) lostOver(err error) error {
+func (j *journal) lockLossDuring(err error) error {
 	lost := context.Cause(j.control.writes)
-	if !noStore(err) || errors.Is(err, context.Canceled) {
+	if !isStoreFailure(err) || errors.Is(err, context.Canceled) {
 		return lost
 	}
 	return grouped(asError(lost), []*model.Error{asError(stateError(err))})
@@ -123,18 +123,18 @@ func (j *journal) recentlyProved() bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	age := j.Now().Sub(j.provedAt)
-	return !j.doubted.Load() && 0 <= age && age < proofLifetime
+	return !j.storeFailed.Load() && 0 <= age && age < proofLifetime
 }
 
-// persist asks the store, and asks again while it is not available and the lock is held
+// retry asks the store, and asks again while it is not available and the lock is held
 // (LS-22): every try proves the fence anew, and a write whose answer was lost may be
 // repeated. Once the run was told to end it is asked only once: what is not confirmed then is
 // recorded as being made, as if the process had died.
-func (j *journal) persist(ctx context.Context, ask func() error) error {
+func (j *journal) retry(ctx context.Context, ask func() error) error {
 	for attempt := 0; ; attempt++ {
 		err := ask()
 		if err != nil {
-			j.doubted.Store(true)
+			j.storeFailed.Store(true)
 		}
 		if err == nil || j.Backoff == nil || !errors.Is(err, state.ErrUnavailable) || j.Lease.Check() != nil {
 			return err
@@ -208,9 +208,9 @@ func (j *journal) row(id string) *state.Row {
 	return j.plan.Snapshot.Rows[id]
 }
 
-// scope is what a run of the plan may write: the nodes that it has a verdict on and the
+// writableIDs is what a run of the plan may write: the nodes that it has a verdict on and the
 // old halves that it found (LS-2).
-func scope(p *plan.Plan) map[string]bool {
+func writableIDs(p *plan.Plan) map[string]bool {
 	ids := make(map[string]bool, len(p.Changes))
 	for i := range p.Changes {
 		c := &p.Changes[i]
@@ -242,9 +242,9 @@ func (j *journal) inScope(batch state.Batch) error {
 	return nil
 }
 
-// alongside writes what a failure leaves to record and returns the failure; a write
+// commitAfterFailure writes what a failure leaves to record and returns the failure; a write
 // that fails too goes with it.
-func (j *journal) alongside(failure error, batch state.Batch) error {
+func (j *journal) commitAfterFailure(failure error, batch state.Batch) error {
 	err := j.commit(batch)
 	if err == nil {
 		return failure
@@ -274,7 +274,7 @@ func (j *journal) probe() error {
 	ctx, cancel := context.WithTimeout(j.control.writes, j.NodeTimeout)
 	defer cancel()
 	err := j.prove(func() error {
-		return j.persist(ctx, func() error { return j.Store.CheckFence(ctx, j.Partition, j.Lease.Fence()) })
+		return j.retry(ctx, func() error { return j.Store.CheckFence(ctx, j.Partition, j.Lease.Fence()) })
 	})
 	switch {
 	case model.IsKind(err, model.FencedWriteError):
@@ -289,7 +289,7 @@ func (j *journal) probe() error {
 func (j *journal) writeAhead(row, left *state.Row) error {
 	row.Status, row.Attempt = state.StatusCreating, ""
 	if left != nil {
-		outputs, err := j.Secrets.opened(left)
+		outputs, err := j.Secrets.plainOutputs(left)
 		if err != nil {
 			return unreadable(left, err) // the row would lose what it knows of an earlier try
 		}
@@ -301,10 +301,10 @@ func (j *journal) writeAhead(row, left *state.Row) error {
 	return j.ahead(state.Batch{PutRows: []*state.Row{row}})
 }
 
-// doomed is a row as it is while a delete may or may not have got to what it stands for. If
+// markDeleting is a row as it is while a delete may or may not have got to what it stands for. If
 // that is known by its outputs, a later create is another attempt: providers refuse to use
 // the token of something that is gone.
-func (j *journal) doomed(row *state.Row) *state.Row {
+func (j *journal) markDeleting(row *state.Row) *state.Row {
 	marked := *row
 	if row.Status == state.StatusCreated {
 		marked.Attempt, marked.WasConfirmed = "", true
@@ -313,8 +313,8 @@ func (j *journal) doomed(row *state.Row) *state.Row {
 	return &marked
 }
 
-// rows are the present rows by what they were made from.
-func (j *journal) rows() map[string][]*state.Row {
+// dependents are the present rows by what they were made from.
+func (j *journal) dependents() map[string][]*state.Row {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	dependents := map[string][]*state.Row{}

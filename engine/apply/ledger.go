@@ -19,7 +19,7 @@ type ledger struct {
 	early    map[string]*state.Row            // replaces whose old half went in phase 0, with the row that is written ahead
 	old      map[string]*state.PendingDestroy // old halves that this run's replaces left to the clean-up
 	cleaned  map[string]bool                  // of these, those that are gone
-	told     map[string]bool                  // of these, those that the report names
+	reported map[string]bool                  // of these, those that the report names
 	tried    map[string]bool                  // nodes whose create may have made something
 	undos    []undo                           // in order of completion
 	failures []*model.Error
@@ -28,19 +28,19 @@ type ledger struct {
 func newLedger(p *plan.Plan) *ledger {
 	l := &ledger{
 		report: NewReport(), early: map[string]*state.Row{}, old: map[string]*state.PendingDestroy{},
-		gone: map[string]bool{}, cleaned: map[string]bool{}, told: map[string]bool{}, tried: map[string]bool{},
+		gone: map[string]bool{}, cleaned: map[string]bool{}, reported: map[string]bool{}, tried: map[string]bool{},
 	}
 	maps.Copy(l.report.Orphaned, p.Leaks)
 	return l
 }
 
-// tellLate is a failure that names what may have been written after the lock was lost.
-func (l *ledger) tellLate(failure error) error {
+// withLateWrites is a failure that names what may have been written after the lock was lost.
+func (l *ledger) withLateWrites(failure error) error {
 	if failure == nil || len(l.report.Late) == 0 {
 		return failure
 	}
 	slices.Sort(l.report.Late)
-	e := hinted(failure, model.Listed(l.report.Late, ", ")+" may have been written late, over what another run made; "+model.AdviceRefresh)
+	e := withHint(failure, model.Listed(l.report.Late, ", ")+" may have been written late, over what another run made; "+model.AdviceRefresh)
 	e.Nodes = slices.Clone(l.report.Late)
 	return e
 }
@@ -52,7 +52,7 @@ func (l *ledger) orphaned(failure error) error {
 	}
 	l.note(func() {
 		for id := range l.old {
-			if !l.cleaned[id] && !l.told[id] {
+			if !l.cleaned[id] && !l.reported[id] {
 				l.report.orphan(id, "its old half is left; it is recorded, and the next plan deletes it")
 			}
 		}

@@ -38,7 +38,7 @@ func lookaheadFor(parallelism int) int {
 	return maxLookahead
 }
 
-func heavy(values map[string]any) bool { return model.HeapSize(values) > maxWaitingBytes }
+func isLarge(values map[string]any) bool { return model.HeapSize(values) > maxWaitingBytes }
 
 // create runs a planned create. Inputs that are wrong are reported when it is the node's turn; a
 // write that fails stops the run at once.
@@ -58,7 +58,7 @@ func (l *lookahead) create(t *task, c *plan.Change) error {
 		return err
 	}
 	return t.node(c, func(ctx context.Context, c *plan.Change) error {
-		err := t.caller.make(ctx, row, inputs, nil, t.journal.recentlyProved())
+		err := t.caller.create(ctx, row, inputs, nil, t.journal.recentlyProved())
 		return t.done(row, err, &t.ledger.report.Created, undo{kind: undoCreated, node: c.Desired})
 	})
 }
@@ -66,7 +66,7 @@ func (l *lookahead) create(t *task, c *plan.Change) error {
 // prepare gives the inputs and the row of a node that is to be written ahead of its slot; no row
 // for one that is not.
 func (l *lookahead) prepare(t *task, c *plan.Change) (map[string]any, *state.Row) {
-	if t.slot.Held() || sourceRow(t.plan.Snapshot, c.NodeID) != nil || heavy(c.Desired.Properties) {
+	if t.slot.Held() || sourceRow(t.plan.Snapshot, c.NodeID) != nil || isLarge(c.Desired.Properties) {
 		return nil, nil
 	}
 	// What a crash leaves must be easy to tell from a create that was called. It is not for an
@@ -80,7 +80,7 @@ func (l *lookahead) prepare(t *task, c *plan.Change) (map[string]any, *state.Row
 		return nil, nil
 	}
 	inputs, row, err := t.prepare(c)
-	if err != nil || heavy(inputs) {
+	if err != nil || isLarge(inputs) {
 		return nil, nil
 	}
 	return inputs, row
@@ -92,5 +92,5 @@ func (l *lookahead) withdraw(j *journal, failure error) error {
 	if len(l.uncalled) == 0 || j.control.loss() != nil || j.unwritable.Load() {
 		return failure
 	}
-	return j.alongside(failure, state.Batch{DeleteRows: l.uncalled})
+	return j.commitAfterFailure(failure, state.Batch{DeleteRows: l.uncalled})
 }

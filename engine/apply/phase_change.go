@@ -14,10 +14,10 @@ import (
 func (x *execution) changePhase(ctx context.Context) error {
 	pending := slices.ContainsFunc(x.plan.Changes, func(c plan.Change) bool { return c.Action != plan.Delete && c.Pending() })
 	if pending || x.plan.Unsynced() {
-		if err := x.pass(ctx, PhaseChange); err != nil {
+		if err := x.enterPhase(ctx, PhaseChange); err != nil {
 			return err
 		}
-		if err := x.sync(); err != nil {
+		if err := x.syncMetadata(); err != nil {
 			return err
 		}
 	}
@@ -41,7 +41,7 @@ func (t *task) change(c *plan.Change, ahead *lookahead) error {
 	case c.Action == plan.Update:
 		return t.node(c, t.update)
 	case c.Action == plan.Replace && c.Conditional:
-		return t.node(c, t.judge)
+		return t.node(c, t.conditionalReplace)
 	case c.Action == plan.Replace:
 		return t.node(c, t.replace)
 	case c.StateOnly:
@@ -53,14 +53,14 @@ func (t *task) change(c *plan.Change, ahead *lookahead) error {
 	return nil
 }
 
-// judge decides whether a conditional replace is needed, before any write or call for
+// conditionalReplace decides whether a conditional replace is needed, before any write or call for
 // the node, and does what it comes to (DF-20).
-func (t *task) judge(ctx context.Context, c *plan.Change) error {
+func (t *task) conditionalReplace(ctx context.Context, c *plan.Change) error {
 	inputs, row, err := t.resolved(c)
 	if err != nil {
 		return err
 	}
-	action, _, err := plan.Judgement{Schemas: t.Schemas, Digests: t.Secrets.Digests, Before: t.resolver.before, Now: t.resolver.values()}.Decide(c)
+	action, _, err := plan.ReplaceCheck{Schemas: t.Schemas, Digests: t.Secrets.Digests, Before: t.resolver.before, Now: t.resolver.values()}.Decide(c)
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (t *task) collapse(c *plan.Change, row *state.Row) error {
 		t.ledger.report.Noop = append(t.ledger.report.Noop, c.NodeID)
 		t.ledger.undos = append(t.ledger.undos, undo{id: c.NodeID, kind: undoRow, prior: prior})
 	})
-	t.yield(row)
+	t.releaseSlot(row)
 	return t.journal.commit(state.Batch{PutRows: []*state.Row{row}})
 }
 
@@ -119,13 +119,13 @@ func (t *task) rewrite(_ context.Context, c *plan.Change) error {
 	if err != nil {
 		return err
 	}
-	t.yield(row)
+	t.releaseSlot(row)
 	return t.journal.commit(state.Batch{PutRows: []*state.Row{row}})
 }
 
-// sync does the same, in one write, for the nodes of which only columns that no plan
+// syncMetadata does the same, in one write, for the nodes of which only columns that no plan
 // shows differ.
-func (x *execution) sync() error {
+func (x *execution) syncMetadata() error {
 	var rows []*state.Row
 	for i := range x.plan.Changes {
 		if c := &x.plan.Changes[i]; c.Unsynced() {

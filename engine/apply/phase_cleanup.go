@@ -13,7 +13,7 @@ func (x *execution) cleanupPhase(ctx context.Context) error {
 	if len(x.ledger.old) == 0 {
 		return nil
 	}
-	if err := x.pass(ctx, PhaseCleanup); err != nil {
+	if err := x.enterPhase(ctx, PhaseCleanup); err != nil {
 		return x.ledger.orphaned(err)
 	}
 	g, err := recordedGraph(x.plan.Snapshot)
@@ -66,7 +66,7 @@ func (t *task) cleanup(ctx context.Context, c *plan.Change) error {
 			t.ledger.cleaned[id] = true
 		} else {
 			t.ledger.report.orphan(id, "its old half was not destroyed: "+err.Error())
-			t.ledger.told[id] = true
+			t.ledger.reported[id] = true
 		}
 	})
 	return err

@@ -23,7 +23,7 @@ func (x *execution) deletePhase(ctx context.Context) error {
 	if len(due) == 0 {
 		return nil
 	}
-	if err := x.pass(ctx, PhaseDelete); err != nil {
+	if err := x.enterPhase(ctx, PhaseDelete); err != nil {
 		return err
 	}
 	g, err := recordedGraph(x.plan.Snapshot)
@@ -41,7 +41,7 @@ func (x *execution) deletePhase(ctx context.Context) error {
 // of taking it for unchanged. The write proves the fence as well (EX-18).
 func (t *task) delete(ctx context.Context, c *plan.Change) error {
 	if c.PendingDestroy != nil {
-		return t.settle(ctx, c.PendingDestroy.NodeID, c.PendingDestroy)
+		return t.destroyPending(ctx, c.PendingDestroy.NodeID, c.PendingDestroy)
 	}
 	row := c.Prior
 	proved := notWrittenAhead
@@ -49,7 +49,7 @@ func (t *task) delete(ctx context.Context, c *plan.Change) error {
 		return err
 	}
 	if row.Kind != model.KindData {
-		marked := t.journal.doomed(row)
+		marked := t.journal.markDeleting(row)
 		if err := t.journal.ahead(state.Batch{PutRows: []*state.Row{marked}}); err != nil {
 			return err
 		}
@@ -59,19 +59,19 @@ func (t *task) delete(ctx context.Context, c *plan.Change) error {
 		if outcomeUnknown(ctx, err) {
 			return err // cut short: the mark stays, for nobody knows
 		}
-		return t.journal.alongside(err, state.Batch{PutRows: []*state.Row{row}})
+		return t.journal.commitAfterFailure(err, state.Batch{PutRows: []*state.Row{row}})
 	}
 	t.ledger.note(func() {
 		t.ledger.gone[row.ID] = true
 		t.ledger.report.Deleted = append(t.ledger.report.Deleted, row.ID)
 	})
-	t.yield(row)
+	t.releaseSlot(row)
 	return t.journal.commit(state.Batch{DeleteRows: []string{row.ID}})
 }
 
-// settle destroys an old half that an earlier run left behind and reports it as a
+// destroyPending destroys an old half that an earlier run left behind and reports it as a
 // delete; nothing for nil.
-func (t *task) settle(ctx context.Context, id string, entry *state.PendingDestroy) error {
+func (t *task) destroyPending(ctx context.Context, id string, entry *state.PendingDestroy) error {
 	if entry == nil {
 		return nil
 	}

@@ -39,7 +39,7 @@ func (x *execution) outputPhase(ctx context.Context) error {
 	if len(batch.RemoveOutputs) == 0 && len(batch.SetOutputs) == 0 {
 		return nil
 	}
-	if err := x.pass(ctx, PhaseOutputs); err != nil {
+	if err := x.enterPhase(ctx, PhaseOutputs); err != nil {
 		return err
 	}
 	return x.journal.commit(batch)
@@ -66,15 +66,15 @@ func Idle(ctx context.Context, p *plan.Plan, schemas *model.Schemas, secrets Sec
 		if room -= size; room < 0 {
 			break
 		}
-		x.tell(declared, value)
+		x.reportOutput(declared, value)
 	}
 	return x.ledger.report
 }
 
-// tell reports the value of an output.
-func (x *execution) tell(declared ir.Output, value any) (sensitive bool) {
+// reportOutput reports the value of an output.
+func (x *execution) reportOutput(declared ir.Output, value any) (sensitive bool) {
 	x.ledger.report.Outputs[declared.Key] = value
-	if sensitive = x.journal.sealer().sensitive(declared.Value) || x.Secrets.tells(value); sensitive {
+	if sensitive = x.journal.sealer().sensitive(declared.Value) || x.Secrets.containsSecret(value); sensitive {
 		x.ledger.report.SensitiveOutputs = append(x.ledger.report.SensitiveOutputs, declared.Key)
 	}
 	return sensitive
@@ -99,12 +99,12 @@ func (x *execution) output(declared ir.Output, room int, set map[string]state.Ou
 	if err := state.CheckDocument(value); err != nil {
 		return 0, model.Errorf(model.StateError, model.ClassUser, "output '%s' cannot be committed: it %w", declared.Key, err)
 	}
-	out := state.Output{Value: value, Sensitive: x.tell(declared, value), SourceNodes: sourceNodes(declared.Value)}
+	out := state.Output{Value: value, Sensitive: x.reportOutput(declared, value), SourceNodes: sourceNodes(declared.Value)}
 	committed, ok := x.plan.Snapshot.Outputs[declared.Key]
 	now, known := x.resolver.committed(declared.Key)
 	if !ok || !known || !ir.Equal(now, value) || committed.Sensitive != out.Sensitive || !slices.Equal(committed.SourceNodes, out.SourceNodes) {
 		if out.Sensitive && x.Secrets.Recorder != nil {
-			x.Secrets.told.tell(value)
+			x.Secrets.redactor.add(value)
 			if out.Value, err = x.Secrets.Recorder.Seal(value, declared.Key, ""); err != nil {
 				return 0, err
 			}

@@ -15,7 +15,7 @@ func (x *execution) earlyPhase(ctx context.Context) error {
 	if len(early) == 0 {
 		return nil
 	}
-	if err := x.pass(ctx, PhaseEarly); err != nil {
+	if err := x.enterPhase(ctx, PhaseEarly); err != nil {
 		return err
 	}
 	due := make(map[string]*plan.Change, len(early))
@@ -76,7 +76,7 @@ func (t *task) deleteHalf(ctx context.Context, c *plan.Change) error {
 	row.UpdatedAt = t.Now()
 	entry := t.plan.Snapshot.Pending[c.NodeID]
 	if c.PendingDestroy == nil {
-		if err := t.settle(ctx, c.NodeID, entry); err != nil {
+		if err := t.destroyPending(ctx, c.NodeID, entry); err != nil {
 			return err
 		}
 		row.Status, row.Attempt = state.StatusCreating, t.NewID()

@@ -48,7 +48,7 @@ func (t *task) resolved(c *plan.Change) (inputs map[string]any, row *state.Row, 
 	values := t.resolver.valuesFor(n)
 	inputs, err = values.Concrete(n.Properties)
 	if err != nil {
-		if sealed := t.Secrets.legible(n.Properties, t.plan.Snapshot); sealed != nil {
+		if sealed := t.Secrets.checkRefsDecrypt(n.Properties, t.plan.Snapshot); sealed != nil {
 			err = sealed // rather than that there is no value
 		}
 		return nil, nil, model.Errorf(model.KindOf(err), model.ClassOf(err), "%s: %w", n.ID, err)
@@ -61,7 +61,7 @@ func (t *task) resolved(c *plan.Change) (inputs map[string]any, row *state.Row, 
 	if row.SecretDigests, err = t.Secrets.secretDigests(c, row.RowUID, t.plan.Snapshot.Outputs, t.resolver.secret); err != nil {
 		return nil, nil, err
 	}
-	if row.RefDigests, err = plan.RefDigests(n, t.Schemas, values, t.journal.sealer().covert, t.Secrets.salt()); err != nil {
+	if row.RefDigests, err = plan.RefDigests(n, t.Schemas, values, t.journal.sealer().isSecretOutput, t.Secrets.salt()); err != nil {
 		return nil, nil, err
 	}
 	return inputs, row, nil

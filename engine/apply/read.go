@@ -23,7 +23,7 @@ func (s *sessions) read(ctx context.Context, row *state.Row, request *model.Requ
 	defer cancel()
 	ctx, done := s.deadline(ctx, "read", row)
 	defer done()
-	got, _, err := within(ctx, s.grace, func(ctx context.Context) (reading, error) {
+	got, _, err := callWithGrace(ctx, s.grace, func(ctx context.Context) (reading, error) {
 		live, found, err := p.Read(ctx, request)
 		return reading{live, found}, err
 	})
@@ -51,7 +51,7 @@ func (s *sessions) read(ctx context.Context, row *state.Row, request *model.Requ
 func (s Secrets) recorded(ctx context.Context, snapshot *state.Snapshot) resolve.Values {
 	outputs := make(map[string]map[string]any, len(snapshot.Rows))
 	for id, row := range snapshot.Rows {
-		outputs[id], _ = s.opened(row) // what does not open has no value
+		outputs[id], _ = s.plainOutputs(row) // what does not open has no value
 	}
 	values := resolve.Values{
 		Output: resolve.Outputs(outputs),

@@ -96,7 +96,7 @@ func (r *Refresh) batch(seal sealer, row *state.Row, outputs map[string]any, exi
 		// for what a delete may have got to.
 		if input && row.Status == state.StatusCreated {
 			next.InputHash = ""
-			if !symbolic(property) && !seal.tells(now) && !repeats(now, formsOfAll(seal.consumed(row.Properties))) {
+			if !symbolic(property) && !seal.containsSecret(now) && !containsAny(now, formsOfAll(seal.upstreamSecrets(row.Properties))) {
 				next.Properties[key] = now
 			}
 		}

@@ -9,38 +9,38 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/scrub"
 )
 
-// confidences are what a run was told and nobody else may be: the secrets that its handles
+// redactor are what a run was told and nobody else may be: the secrets that its handles
 // name, and the sensitive values of its resources. A provider may repeat any of it in an
 // error, or the start of it (EX-41). nil remembers nothing.
-type confidences struct{ values scrub.Set }
+type redactor struct{ values scrub.Set }
 
-// minConfidence is how long, in bytes, a text is that can be told from others: what is
+// minRedactBytes is how long, in bytes, a text is that can be told from others: what is
 // shorter stands in every second sentence, and says nothing there.
-const minConfidence = 4
+const minRedactBytes = 4
 
-// tell remembers all that stands in v.
-func (c *confidences) tell(v any) {
+// add remembers all that stands in v.
+func (c *redactor) add(v any) {
 	if c == nil {
 		return
 	}
-	for _, text := range confided(v) {
+	for _, text := range redactableTexts(v) {
 		c.values.Add(text)
 	}
 }
 
 // scrub takes everything that was told out of a text.
-func (c *confidences) scrub(text string) string {
+func (c *redactor) scrub(text string) string {
 	if c == nil {
 		return text
 	}
 	return c.values.Scrub(text)
 }
 
-// confided are the texts and numbers in v that can be told from others.
-func confided(v any) []string {
+// redactableTexts are the texts and numbers in v that can be told from others.
+func redactableTexts(v any) []string {
 	var texts []string
 	model.Walk(v, func(v model.Value) bool {
-		if text := leafText(v); len(text) >= minConfidence {
+		if text := leafText(v); len(text) >= minRedactBytes {
 			texts = append(texts, text)
 		}
 		return true
@@ -68,8 +68,8 @@ func formsOfAll(texts []string) []string {
 	return forms
 }
 
-// repeats reports whether one of the forms stands in v, as a key as well.
-func repeats(v any, forms []string) bool {
+// containsAny reports whether one of the forms stands in v, as a key as well.
+func containsAny(v any, forms []string) bool {
 	if len(forms) == 0 {
 		return false
 	}

@@ -87,7 +87,7 @@ func (r *Refresh) Run(ctx context.Context, s *state.Snapshot) (*Drift, error) {
 		return nil, err
 	}
 	listening := *r
-	listening.Secrets = r.Secrets.listening()
+	listening.Secrets = r.Secrets.withRedactor()
 	return listening.run(ctx, g, s)
 }
 
@@ -145,11 +145,11 @@ func (r *Refresh) sealer(ctx context.Context, s *state.Snapshot) sealer {
 // node reads one row. What does not open is an error: a provider that is not told of it may
 // find nothing, and what is not known is never missing.
 func (r *Refresh) node(ctx context.Context, s *state.Snapshot, row *state.Row, seal sealer) (*NodeDrift, error) {
-	outputs, err := r.Secrets.opened(row)
+	outputs, err := r.Secrets.plainOutputs(row)
 	if err != nil {
 		return nil, failed(unreadable(row, err), "read", row)
 	}
-	if err := r.Secrets.located(row, r.Schemas, s); err != nil {
+	if err := r.Secrets.checkIdentityDecrypts(row, r.Schemas, s); err != nil {
 		return nil, failed(err, "read", row)
 	}
 	inputs := r.Schemas.Type(row.Type).Coerce(plan.RecordedInputs(row, seal.values, r.Secrets.Digests))
@@ -184,7 +184,7 @@ func (r *Refresh) read(ctx context.Context, row *state.Row, inputs, outputs map[
 // compare overlays the inputs that the provider was handed with the recorded outputs
 // and looks at the keys that the read reported (RF-2). It returns what differs.
 func (r *Refresh) compare(found *NodeDrift, seal sealer, row *state.Row, inputs, outputs map[string]any, live model.Observed) map[string]any {
-	secret := seal.shownSecret(row, outputs, live)
+	secret := seal.hiddenFields(row, outputs, live)
 	changed := map[string]any{}
 	for key, now := range live {
 		recorded, ok := outputs[key]

@@ -9,22 +9,22 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// make calls create for a row that is written ahead; proved says whether that write came
+// create calls create for a row that is written ahead; proved says whether that write came
 // right before. left is what an earlier try of this very create recorded. Outputs beside an
 // error stay on the row.
-func (cl *caller) make(ctx context.Context, row *state.Row, inputs map[string]any, left *state.Row, proved bool) error {
-	return cl.makeOr(ctx, row, inputs, left, proved, state.Batch{DeleteRows: []string{row.ID}})
+func (cl *caller) create(ctx context.Context, row *state.Row, inputs map[string]any, left *state.Row, proved bool) error {
+	return cl.createOrWithdraw(ctx, row, inputs, left, proved, state.Batch{DeleteRows: []string{row.ID}})
 }
 
-// makeBeside is make for the new half of a create-first replace. If nothing is made, old is
+// createReplacement is make for the new half of a create-first replace. If nothing is made, old is
 // the row of the node again.
-func (cl *caller) makeBeside(ctx context.Context, row *state.Row, inputs map[string]any, left, old *state.Row) error {
-	return cl.makeOr(ctx, row, inputs, left, writtenAhead, state.Batch{PutRows: []*state.Row{old}, DeletePending: []string{row.ID}})
+func (cl *caller) createReplacement(ctx context.Context, row *state.Row, inputs map[string]any, left, old *state.Row) error {
+	return cl.createOrWithdraw(ctx, row, inputs, left, writtenAhead, state.Batch{PutRows: []*state.Row{old}, DeletePending: []string{row.ID}})
 }
 
-// makeOr writes withdrawal if the create made nothing, because the object is somebody else's
+// createOrWithdraw writes withdrawal if the create made nothing, because the object is somebody else's
 // (providers.md 1.7, rule 3) or because its first try had no effect.
-func (cl *caller) makeOr(ctx context.Context, row *state.Row, inputs map[string]any, left *state.Row, proved bool, withdrawal state.Batch) error {
+func (cl *caller) createOrWithdraw(ctx context.Context, row *state.Row, inputs map[string]any, left *state.Row, proved bool, withdrawal state.Batch) error {
 	cl.ledger.note(func() { cl.ledger.tried[row.ID] = true })
 	request := cl.request(row, inputs, left)
 	request.Attempt = row.Attempt // a row of an older release may have none
@@ -38,13 +38,13 @@ func (cl *caller) makeOr(ctx context.Context, row *state.Row, inputs map[string]
 		return nil
 	case len(outputs) > 0:
 		row.Outputs = overlaid(outputsOf(row), outputs) // an earlier try may have got further
-		return cl.journal.alongside(err, state.Batch{PutRows: []*state.Row{row}})
+		return cl.journal.commitAfterFailure(err, state.Batch{PutRows: []*state.Row{row}})
 	case !foreign && !untouched:
 		return err
 	case outputs == nil: // there were some, which cannot be stored
 		return err
 	case foreign:
-		err = hinted(err, "nothing was made; import the object that exists, or choose another name")
+		err = withHint(err, "nothing was made; import the object that exists, or choose another name")
 	}
 	cl.ledger.note(func() {
 		delete(cl.ledger.tried, row.ID)
@@ -52,7 +52,7 @@ func (cl *caller) makeOr(ctx context.Context, row *state.Row, inputs map[string]
 			cl.ledger.report.orphan(row.ID, "what an earlier run recorded of it is forgotten: its provider says that the object is somebody else's")
 		}
 	})
-	return cl.journal.alongside(err, withdrawal)
+	return cl.journal.commitAfterFailure(err, withdrawal)
 }
 
 // request is the argument of a call; recorded is nil for a node without a row. Recorded
@@ -61,7 +61,7 @@ func (cl *caller) request(row *state.Row, inputs map[string]any, recorded *state
 	schema := cl.Schemas.Type(row.Type)
 	r := &model.Request{Node: model.NodeOf(row.ID), Attempt: row.Attempt, Inputs: schema.Coerce(inputs), Source: cl.Source}
 	if recorded != nil {
-		outputs, _ := cl.Secrets.opened(recorded)
+		outputs, _ := cl.Secrets.plainOutputs(recorded)
 		r.Attempt = recorded.Attempt
 		r.Prior = &model.Prior{
 			Outputs: model.Clone(outputs).(map[string]any), Inputs: schema.Coerce(cl.resolver.inputsOf(recorded)), Unconfirmed: recorded.Unconfirmed(),
@@ -119,7 +119,7 @@ func (cl *caller) deletable(row *state.Row) error {
 	if row.Kind == model.KindData {
 		return nil
 	}
-	if err := cl.Secrets.located(row, cl.Schemas, cl.plan.Snapshot); err != nil {
+	if err := cl.Secrets.checkIdentityDecrypts(row, cl.Schemas, cl.plan.Snapshot); err != nil {
 		return failed(err, "delete", row)
 	}
 	return nil

@@ -31,11 +31,11 @@ type resolver struct {
 func newResolver(r *Run, p *plan.Plan, ctl *control) *resolver {
 	res := &resolver{Run: r, plan: p, control: ctl, live: make(map[string]map[string]any, len(p.Snapshot.Rows))}
 	for id, row := range p.Snapshot.Rows {
-		res.live[id], _ = r.Secrets.opened(row) // what does not open has no value
+		res.live[id], _ = r.Secrets.plainOutputs(row) // what does not open has no value
 	}
 	recorded := maps.Clone(res.live)
 	for id := range p.Snapshot.Pending {
-		recorded[id], _ = r.Secrets.opened(sourceRow(p.Snapshot, id))
+		recorded[id], _ = r.Secrets.plainOutputs(sourceRow(p.Snapshot, id))
 	}
 	res.recorded = resolve.Values{Output: resolve.Outputs(recorded), StackOutput: res.committed}
 	res.before = res.withSecrets(res.recorded)
@@ -53,7 +53,7 @@ func (res *resolver) publish(id string, outputs map[string]any) {
 func (res *resolver) rewritten(c *plan.Change) (_ *state.Row, err error) {
 	row := *c.Prior
 	if c.Unsealed {
-		if row.RefDigests, row.SecretDigests, err = res.plan.Salted(c, res.recorded, res.Secrets.salt()); err != nil {
+		if row.RefDigests, row.SecretDigests, err = res.plan.SaltDigests(c, res.recorded, res.Secrets.salt()); err != nil {
 			return nil, err
 		}
 	}

@@ -71,7 +71,7 @@ func (r *Run) Apply(ctx context.Context, p *plan.Plan) (*Report, error) {
 		}
 	}
 	x.events.emit(Event{Phase: "run_start", Detail: map[string]any{"planned": len(p.Changes), "actionable": actionable}})
-	err := x.Secrets.scrubbed(x.ledger.tellLate(x.phases(ctx)))
+	err := x.Secrets.scrubbed(x.ledger.withLateWrites(x.phases(ctx)))
 	x.scrubReport()
 	x.events.emit(Event{Phase: "run_finish", Detail: map[string]any{
 		"created": len(x.ledger.report.Created), "updated": len(x.ledger.report.Updated), "replaced": len(x.ledger.report.Replaced),
@@ -104,14 +104,14 @@ type parts struct {
 // begin starts a run.
 func (r *Run) begin(ctx context.Context, p *plan.Plan) *execution {
 	x := newExecution(r, p)
-	x.keepers()
+	x.claimUnchanged()
 	x.control.start(ctx)
 	return x
 }
 
 // newExecution is a run that has not begun.
 func newExecution(r *Run, p *plan.Plan) *execution {
-	r = r.listening()
+	r = r.withRedactor()
 	x := &execution{parts: &parts{Run: r, plan: p}, changes: make(map[string]*plan.Change, len(p.Changes))}
 	for i := range p.Changes {
 		x.changes[p.Changes[i].NodeID] = &p.Changes[i]
@@ -123,7 +123,7 @@ func newExecution(r *Run, p *plan.Plan) *execution {
 	x.sessions = &sessions{
 		find: r.Provider, access: r.Access, owner: r.Owner, schemas: r.Schemas, secrets: r.Secrets, timeout: r.NodeTimeout, grace: r.DrainGrace,
 	}
-	x.journal = &journal{Run: r, plan: p, control: x.control, resolver: x.resolver, sessions: x.sessions, scope: scope(p), written: map[string]*state.Row{}}
+	x.journal = &journal{Run: r, plan: p, control: x.control, resolver: x.resolver, sessions: x.sessions, scope: writableIDs(p), written: map[string]*state.Row{}}
 	x.addresses = &addresses{schemas: r.Schemas, owners: map[string]string{}}
 	x.caller = &caller{
 		Run: r, plan: p, events: x.events, control: x.control, ledger: x.ledger, resolver: x.resolver,
@@ -132,9 +132,9 @@ func newExecution(r *Run, p *plan.Plan) *execution {
 	return x
 }
 
-// keepers notes which node keeps which object through the run. Nodes that are made or
+// claimUnchanged notes which node keeps which object through the run. Nodes that are made or
 // changed are noted when their inputs are known.
-func (x *execution) keepers() {
+func (x *execution) claimUnchanged() {
 	for i := range x.plan.Changes {
 		c := &x.plan.Changes[i]
 		if row := x.plan.Snapshot.Rows[c.NodeID]; row != nil && c.Action == plan.Noop {
@@ -143,10 +143,10 @@ func (x *execution) keepers() {
 	}
 }
 
-// listening is the run with secrets that remember what it is told.
-func (r *Run) listening() *Run {
+// withRedactor is the run with secrets that remember what it is told.
+func (r *Run) withRedactor() *Run {
 	out := *r
-	out.Secrets = r.Secrets.listening()
+	out.Secrets = r.Secrets.withRedactor()
 	return &out
 }
 
@@ -213,8 +213,8 @@ func (x *execution) checkInputs(session *model.Session, schema *model.ResourceTy
 	return e
 }
 
-// pass asks the lock and the gate whether a phase may begin.
-func (x *execution) pass(ctx context.Context, phase Phase) error {
+// enterPhase asks the lock and the gate whether a phase may begin.
+func (x *execution) enterPhase(ctx context.Context, phase Phase) error {
 	if ctx.Err() != nil {
 		return interrupted(ctx)
 	}
@@ -253,7 +253,7 @@ func grouped(first *model.Error, others []*model.Error) error {
 	e := *first
 	e.AlsoFailed = slices.Clone(first.AlsoFailed)
 	for _, other := range others {
-		if noStore(first) && noStore(other) {
+		if isStoreFailure(first) && isStoreFailure(other) {
 			continue
 		}
 		if other != first && other.Kind != model.LeaseLostError && other.Kind != model.FencedWriteError {

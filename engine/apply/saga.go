@@ -30,10 +30,10 @@ func (s *saga) rollback(ctx context.Context, failure error) error {
 	if s.plan.OnFailure != plan.OnFailureRollback {
 		return failure
 	}
-	if reason := s.unfit(ctx, failure); reason != "" {
+	if reason := s.skipReason(ctx, failure); reason != "" {
 		s.ledger.report.RollbackSkipped = &reason
 		s.events.emit(Event{Phase: "rollback_skipped", Detail: map[string]any{"reason": reason}})
-		return s.outranked(failure)
+		return s.withLockLoss(failure)
 	}
 	undos := slices.Clone(s.ledger.undos)
 	slices.Reverse(undos)
@@ -46,22 +46,22 @@ func (s *saga) rollback(ctx context.Context, failure error) error {
 	}
 	var failures []*model.Error
 	for i, u := range undos {
-		if reason := s.stuck(); reason != "" {
+		if reason := s.abortReason(); reason != "" {
 			s.notAttempted(undos[i:], reason)
 			break
 		}
-		if err := s.undone(u); err != nil {
+		if err := s.undoAndReport(u); err != nil {
 			failures = append(failures, err)
 		}
 	}
-	return s.rolledBack(failure, failures)
+	return s.finalError(failure, failures)
 }
 
 // errNotRetained is in the chain of the error of a run that cannot keep what its nodes gave.
 var errNotRetained = errors.New("there is no memory for what they take")
 
-// unfit is why a rollback must not begin; "" if it may.
-func (s *saga) unfit(ctx context.Context, failure error) string {
+// skipReason is why a rollback must not begin; "" if it may.
+func (s *saga) skipReason(ctx context.Context, failure error) string {
 	if errors.Is(context.Cause(ctx), ErrHandOver) {
 		return "the run was handed over to another process, which goes on from what is recorded"
 	}
@@ -74,14 +74,14 @@ func (s *saga) unfit(ctx context.Context, failure error) string {
 	if errors.Is(failure, state.ErrUnavailable) {
 		return "the state store is unavailable: what an undo did could not be recorded; plan again once it is back"
 	}
-	if s.stuck() != "" {
+	if s.abortReason() != "" {
 		return "the state cannot be written: what an undo did could not be recorded; plan again once it can be"
 	}
 	return ""
 }
 
-// outranked puts the loss of the lock before what failed beside it.
-func (s *saga) outranked(failure error) error {
+// withLockLoss puts the loss of the lock before what failed beside it.
+func (s *saga) withLockLoss(failure error) error {
 	lost := s.control.loss()
 	if lost == nil || model.IsKind(failure, model.LeaseLostError) || model.IsKind(failure, model.FencedWriteError) {
 		return failure
@@ -89,8 +89,8 @@ func (s *saga) outranked(failure error) error {
 	return grouped(asError(lost), []*model.Error{asError(failure)})
 }
 
-// stuck is why a rollback that has begun must not go on; "" if it may.
-func (s *saga) stuck() string {
+// abortReason is why a rollback that has begun must not go on; "" if it may.
+func (s *saga) abortReason() string {
 	switch {
 	case s.control.loss() != nil:
 		return "the lock was lost during the rollback"
@@ -106,9 +106,9 @@ func (s *saga) notAttempted(undos []undo, reason string) {
 	}
 }
 
-// undone undoes one thing and reports it. The undo is shielded: its calls end with the
+// undoAndReport undoes one thing and reports it. The undo is shielded: its calls end with the
 // node's time or the lock alone (EX-30).
-func (s *saga) undone(u undo) *model.Error {
+func (s *saga) undoAndReport(u undo) *model.Error {
 	s.ledger.note(func() {
 		if !slices.Contains(s.ledger.report.RolledBack, u.id) {
 			s.ledger.report.RolledBack = append(s.ledger.report.RolledBack, u.id)
@@ -134,8 +134,8 @@ func (s *saga) undone(u undo) *model.Error {
 	return e
 }
 
-// rolledBack is the failure of a run with those of its rollback; never another one.
-func (s *saga) rolledBack(failure error, failures []*model.Error) error {
+// finalError is the failure of a run with those of its rollback; never another one.
+func (s *saga) finalError(failure error, failures []*model.Error) error {
 	e := *asError(failure)
 	if e.Kind == model.InterruptedRunError && e.NodeID == "" {
 		e.Message = "the run was interrupted and what it had done was rolled back; plan again to see what is left"
@@ -146,7 +146,7 @@ func (s *saga) rolledBack(failure error, failures []*model.Error) error {
 	e.AlsoFailed = slices.Concat(e.AlsoFailed, failures)
 	maps.DeleteFunc(s.remade, func(_ string, other bool) bool { return !other })
 	if remade := slices.Sorted(maps.Keys(s.remade)); len(remade) > 0 {
-		return hinted(&e, "the rollback made "+model.Listed(remade, ", ")+" anew, with other outputs than before; the next apply records what is made from them")
+		return withHint(&e, "the rollback made "+model.Listed(remade, ", ")+" anew, with other outputs than before; the next apply records what is made from them")
 	}
 	return &e
 }
@@ -165,13 +165,13 @@ func (s *saga) poison(u undo) (proved bool, err error) {
 		marked.InputHash = ""
 	}
 	if u.kind == undoCreated || u.kind == undoReplacedFirst {
-		marked = *s.journal.doomed(u.made) // its row may not have been confirmed
+		marked = *s.journal.markDeleting(u.made) // its row may not have been confirmed
 	}
 	err = s.journal.ahead(state.Batch{PutRows: []*state.Row{&marked}})
 	if err == nil {
 		return writtenAhead, nil
 	}
-	if s.stuck() != "" {
+	if s.abortReason() != "" {
 		return notWrittenAhead, err
 	}
 	s.ledger.note(func() { s.ledger.report.PoisonFailed[u.id] = err.Error() })
@@ -184,7 +184,7 @@ func (s *saga) poison(u undo) (proved bool, err error) {
 func (s *saga) staleDependents(id string) []*state.Row {
 	seen := map[string]bool{id: true}
 	var stale []*state.Row
-	rows := s.journal.rows()
+	rows := s.journal.dependents()
 	for frontier := []string{id}; len(frontier) > 0; {
 		up := frontier[len(frontier)-1]
 		frontier = frontier[:len(frontier)-1]
@@ -207,6 +207,6 @@ func (s *saga) staleDependents(id string) []*state.Row {
 
 // sameOutputs reports whether a re-create gave what was recorded.
 func (s *saga) sameOutputs(prior *state.Row, outputs map[string]any) bool {
-	was, err := s.Secrets.opened(prior)
+	was, err := s.Secrets.plainOutputs(prior)
 	return err == nil && ir.Equal(was, outputs)
 }

@@ -35,7 +35,7 @@ func (s sealer) row(row *state.Row) (*state.Row, error) {
 		if model.IsSealed(v) || !secret(name, v) && (was == nil || !model.IsSealed(was.Outputs[name])) {
 			continue
 		}
-		s.told.tell(v)
+		s.redactor.add(v)
 		if s.Recorder == nil {
 			continue
 		}
@@ -62,20 +62,20 @@ func (s sealer) secretOf(row *state.Row) func(name string, v any) bool {
 	if schema == nil {
 		return func(string, any) bool { return true }
 	}
-	forms := s.formsIn(schema, row, row.Outputs)
+	forms := s.secretForms(schema, row, row.Outputs)
 	return func(name string, v any) bool {
 		f := schema.Field(name) // one from the config's own files is sealed as well, as it is hidden (SC-9)
-		return f != nil && f.Sensitive || s.derived(schema, name, row) || s.tells(v) || repeats(v, forms)
+		return f != nil && f.Sensitive || s.derived(schema, name, row) || s.containsSecret(v) || containsAny(v, forms)
 	}
 }
 
 // derived reports whether an output of a row is a secret by what its node is made with (SC-9).
 func (s sealer) derived(schema *model.ResourceType, name string, row *state.Row) bool {
 	return plan.Derived(schema, name, row.Properties, func(v any) bool {
-		found := s.named(v)
+		found := s.namesSecret(v)
 		model.Walk(v, func(v model.Value) bool {
 			if ref, ok := model.AsReference(v); ok {
-				found = found || s.covert(ref) && !fromSource(s.schemas, ref)
+				found = found || s.isSecretOutput(ref) && !fromSource(s.schemas, ref)
 			}
 			return !found
 		})
@@ -90,55 +90,55 @@ func fromSource(schemas *model.Schemas, ref model.Reference) bool {
 	return schema != nil && schema.Field(ref.Output) != nil && schema.Field(ref.Output).FromSource
 }
 
-// shownSecret decides which fields of a row a report does not show: those that are
+// hiddenFields decides which fields of a row a report does not show: those that are
 // sensitive, that are made from what is, that lie sealed, and in which a secret turned up. All
 // are the values of the row that are known, by field.
-func (s sealer) shownSecret(row *state.Row, all ...map[string]any) func(field string, values ...any) bool {
+func (s sealer) hiddenFields(row *state.Row, all ...map[string]any) func(field string, values ...any) bool {
 	schema := s.schemas.Type(row.Type)
 	if schema == nil {
 		return func(string, ...any) bool { return true }
 	}
-	forms := s.formsIn(schema, row, all...)
+	forms := s.secretForms(schema, row, all...)
 	return func(field string, values ...any) bool {
 		f := schema.Field(field)
 		return f != nil && f.Sensitive || model.IsSealed(row.Outputs[field]) || s.sensitive(row.Properties[field]) || s.derived(schema, field, row) ||
-			slices.ContainsFunc(values, func(v any) bool { return s.tells(v) || repeats(v, forms) })
+			slices.ContainsFunc(values, func(v any) bool { return s.containsSecret(v) || containsAny(v, forms) })
 	}
 }
 
-// formsIn are the secrets that what belongs to a row may repeat: its own, and those that its
+// secretForms are the secrets that what belongs to a row may repeat: its own, and those that its
 // node is made with.
-func (s sealer) formsIn(schema *model.ResourceType, row *state.Row, all ...map[string]any) []string {
-	known := s.consumed(row.Properties)
+func (s sealer) secretForms(schema *model.ResourceType, row *state.Row, all ...map[string]any) []string {
+	known := s.upstreamSecrets(row.Properties)
 	for _, values := range all {
 		for name, v := range values {
-			if declared(schema, name) && !model.IsSealed(v) {
-				known = append(known, confided(v)...)
+			if declaredSensitive(schema, name) && !model.IsSealed(v) {
+				known = append(known, redactableTexts(v)...)
 			}
 		}
 	}
 	return formsOfAll(known)
 }
 
-// declared reports whether a type keeps a field secret; what comes from the config's own
+// declaredSensitive reports whether a type keeps a field secret; what comes from the config's own
 // files is as open as the config.
-func declared(schema *model.ResourceType, field string) bool {
+func declaredSensitive(schema *model.ResourceType, field string) bool {
 	f := schema.Field(field)
 	return f != nil && f.Sensitive && !f.FromSource
 }
 
-// consumed are the sensitive values of others that a node is made with.
-func (s sealer) consumed(properties map[string]any) []string {
+// upstreamSecrets are the sensitive values of others that a node is made with.
+func (s sealer) upstreamSecrets(properties map[string]any) []string {
 	var texts []string
 	model.Walk(properties, func(v model.Value) bool {
-		if ref, ok := model.AsReference(v); ok && s.covert(ref) {
+		if ref, ok := model.AsReference(v); ok && s.isSecretOutput(ref) {
 			if value, known := s.values.Output(ref); known {
-				texts = append(texts, confided(value)...)
+				texts = append(texts, redactableTexts(value)...)
 			}
 		}
 		if key, ok := model.AsStackOutput(v); ok && s.outputs[key].Sensitive {
 			if value, known := s.values.StackOutput(key); known {
-				texts = append(texts, confided(value)...)
+				texts = append(texts, redactableTexts(value)...)
 			}
 		}
 		return true
@@ -146,11 +146,11 @@ func (s sealer) consumed(properties map[string]any) []string {
 	return texts
 }
 
-// covert reports whether an output is a secret: its type says so, or is not known, or it is
+// isSecretOutput reports whether an output is a secret: its type says so, or is not known, or it is
 // derived from one, or it lies sealed.
-func (s sealer) covert(ref model.Reference) bool {
+func (s sealer) isSecretOutput(ref model.Reference) bool {
 	schema := s.schemas.Type(model.TypeOf(ref.NodeID))
-	if schema == nil || declared(schema, ref.Output) || s.secrecy.Output(ref) {
+	if schema == nil || declaredSensitive(schema, ref.Output) || s.secrecy.Output(ref) {
 		return true
 	}
 	row := s.stored(ref.NodeID)
@@ -160,19 +160,19 @@ func (s sealer) covert(ref model.Reference) bool {
 // sensitive reports whether a value is made from a sensitive field, from a type that is not
 // known, from a secret, or from a committed output that is sensitive (EX-19).
 func (s sealer) sensitive(v any) bool {
-	found := s.named(v)
+	found := s.namesSecret(v)
 	model.Walk(v, func(v model.Value) bool {
 		if ref, ok := model.AsReference(v); ok {
 			schema := s.schemas.Type(model.TypeOf(ref.NodeID))
-			found = found || s.covert(ref) || schema.Field(ref.Output) != nil && schema.Field(ref.Output).Sensitive
+			found = found || s.isSecretOutput(ref) || schema.Field(ref.Output) != nil && schema.Field(ref.Output).Sensitive
 		}
 		return !found
 	})
 	return found
 }
 
-// named reports whether a value names a secret, or a committed output that is sensitive.
-func (s sealer) named(v any) bool {
+// namesSecret reports whether a value names a secret, or a committed output that is sensitive.
+func (s sealer) namesSecret(v any) bool {
 	found := model.HoldsSecret(v)
 	model.Walk(v, func(v model.Value) bool {
 		if key, ok := model.AsStackOutput(v); ok {

@@ -23,18 +23,18 @@ type Secrets struct {
 	// of what is only read; what is sealed stays so. nil = what Scrub changes does.
 	Holds func(text string) bool
 
-	told *confidences // of the run; nil = nobody listens yet
+	redactor *redactor // of the run; nil = nobody listens yet
 }
 
-// listening are the secrets of one run, which remembers what it is told.
-func (s Secrets) listening() Secrets {
-	s.told = &confidences{}
+// withRedactor are the secrets of one run, which remembers what it is told.
+func (s Secrets) withRedactor() Secrets {
+	s.redactor = &redactor{}
 	if resolve := s.Resolve; resolve != nil {
-		told := s.told
+		told := s.redactor
 		s.Resolve = func(ctx context.Context, ref model.SecretRef) (string, error) {
 			value, err := resolve(ctx, ref)
 			if err == nil {
-				told.tell(value)
+				told.add(value)
 			}
 			return value, err
 		}
@@ -48,7 +48,7 @@ func (s Secrets) scrub(text string) string {
 	if text == "" {
 		return ""
 	}
-	text = s.told.scrub(text)
+	text = s.redactor.scrub(text)
 	if s.Scrub != nil {
 		text = s.Scrub(text)
 	}
@@ -99,8 +99,8 @@ func (s Secrets) salt() func(text, scope string) (string, error) {
 	return s.Recorder.RecordDigest
 }
 
-// tells reports whether a secret of the run stands in v.
-func (s Secrets) tells(v any) bool {
+// containsSecret reports whether a secret of the run stands in v.
+func (s Secrets) containsSecret(v any) bool {
 	holds := s.Holds
 	if holds == nil && s.Scrub != nil {
 		holds = func(text string) bool { return s.Scrub(text) != text }
@@ -123,9 +123,9 @@ func (s Secrets) tells(v any) bool {
 	return found
 }
 
-// opened are the outputs of a row in plaintext. What does not open is an error, and left
+// plainOutputs are the outputs of a row in plaintext. What does not open is an error, and left
 // out of what is returned beside it.
-func (s Secrets) opened(row *state.Row) (map[string]any, error) {
+func (s Secrets) plainOutputs(row *state.Row) (map[string]any, error) {
 	outputs := outputsOf(row)
 	var failure error
 	copied := false
@@ -154,7 +154,7 @@ func (s Secrets) unseal(v any, owner, field string) (any, error) {
 	}
 	plain, err := s.Unsealer.Unseal(v, owner, field)
 	if err == nil {
-		s.told.tell(plain)
+		s.redactor.add(plain)
 	}
 	return plain, err
 }
@@ -182,7 +182,7 @@ func (s Secrets) clean(err error) (changed bool, clean error) {
 	if !changed && text == err.Error() {
 		return false, err
 	}
-	q := quiet{text: text, err: err}
+	q := scrubbedError{text: text, err: err}
 	if typed, ok := errors.AsType[*model.Error](err); ok {
 		_, q.typed = s.cleanError(typed)
 	}
@@ -228,18 +228,18 @@ func (s Secrets) cleanError(e *model.Error) (changed bool, clean *model.Error) {
 	return true, &out
 }
 
-// quiet is an error of others with another text.
-type quiet struct {
+// scrubbedError is an error of others with another text.
+type scrubbedError struct {
 	text  string
 	err   error
 	typed *model.Error // the engine's own in it, scrubbed; nil = none
 }
 
-func (q quiet) Error() string { return q.text }
+func (q scrubbedError) Error() string { return q.text }
 
-func (q quiet) Is(target error) bool { return errors.Is(q.err, target) }
+func (q scrubbedError) Is(target error) bool { return errors.Is(q.err, target) }
 
-func (q quiet) As(target any) bool {
+func (q scrubbedError) As(target any) bool {
 	typed, ok := target.(**model.Error)
 	if ok && q.typed != nil {
 		*typed = q.typed

@@ -50,7 +50,7 @@ func (s *sessions) open(ctx context.Context, name string) (*model.Session, error
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	session, _, err := within(ctx, s.grace, func(ctx context.Context) (*model.Session, error) {
+	session, _, err := callWithGrace(ctx, s.grace, func(ctx context.Context) (*model.Session, error) {
 		settings, credentials, err := s.accessTo(ctx, name)
 		if err != nil {
 			return nil, err
@@ -74,7 +74,7 @@ func (s *sessions) occupied(ctx context.Context, row *state.Row, inputs map[stri
 	if err != nil || session.Occupied == nil {
 		return err != nil
 	}
-	occupied, _, err := within(ctx, s.grace, func(context.Context) (bool, error) {
+	occupied, _, err := callWithGrace(ctx, s.grace, func(context.Context) (bool, error) {
 		return session.Occupied(&model.Request{Node: model.NodeOf(row.ID), Owner: s.owner, Inputs: inputs}), nil
 	})
 	return occupied || err != nil
@@ -88,7 +88,7 @@ func (s *sessions) flush(ctx context.Context, row *state.Row) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	if _, _, err := within(ctx, s.grace, func(ctx context.Context) (any, error) { return nil, session.Flush(ctx) }); err != nil {
+	if _, _, err := callWithGrace(ctx, s.grace, func(ctx context.Context) (any, error) { return nil, session.Flush(ctx) }); err != nil {
 		return model.Errorf(model.ProviderError, model.ClassOf(err), "%s could not be made durable and is not confirmed: %w", row.ID, err)
 	}
 	return nil
@@ -104,7 +104,7 @@ func (s *sessions) accessTo(ctx context.Context, name string) (model.Settings, m
 		credentials.Retrieve = func(ctx context.Context, alias string) (map[string]string, error) {
 			values, err := retrieve(ctx, alias)
 			for _, value := range values {
-				s.secrets.told.tell(value)
+				s.secrets.redactor.add(value)
 			}
 			return values, err
 		}

@@ -52,8 +52,8 @@ func (t *task) timed(c *plan.Change, work func(ctx context.Context, c *plan.Chan
 	if err == nil {
 		return nil
 	}
-	if t.goneEarly(c) {
-		err = goneAlready(err, oldHalf(c))
+	if t.destroyedEarly(c) {
+		err = withDeletedHint(err, oldHalf(c))
 	}
 	return t.fail(c, err)
 }
@@ -71,18 +71,18 @@ func (t *task) fail(c *plan.Change, err error) error {
 	return &e
 }
 
-// goneEarly reports whether the old half of a node went in phase 0 and does not come back:
+// destroyedEarly reports whether the old half of a node went in phase 0 and does not come back:
 // nothing is undone, or an undo would meet what the create may have made (EX-26).
-func (t *task) goneEarly(c *plan.Change) bool {
+func (t *task) destroyedEarly(c *plan.Change) bool {
 	t.ledger.mu.Lock()
 	defer t.ledger.mu.Unlock()
 	return t.ledger.early[c.NodeID] != nil && (t.ledger.tried[c.NodeID] || t.plan.OnFailure != plan.OnFailureRollback)
 }
 
-// yield passes the slot on before the last write of a node, so that the next call need not wait
+// releaseSlot passes the slot on before the last write of a node, so that the next call need not wait
 // for the store. A node with a large row keeps it: not many of those may wait at once.
-func (t *task) yield(row *state.Row) {
-	if !heavy(row.Properties) && !heavy(row.Outputs) {
+func (t *task) releaseSlot(row *state.Row) {
+	if !isLarge(row.Properties) && !isLarge(row.Outputs) {
 		t.slot.Release()
 	}
 }

@@ -48,7 +48,7 @@ func (s *saga) undo(ctx context.Context, u undo) error {
 	case undoReplaced:
 		return s.undoReplace(ctx, u)
 	case undoReplacedFirst:
-		if err := s.unmake(ctx, u, proved); err != nil {
+		if err := s.deleteCreated(ctx, u, proved); err != nil {
 			return err
 		}
 		if err := s.journal.commit(state.Batch{PutRows: []*state.Row{u.prior}, DeletePending: []string{u.id}}); err != nil {
@@ -66,31 +66,31 @@ func (s *saga) undo(ctx context.Context, u undo) error {
 // undoCreate deletes what was made, by the outputs of its create (T-105). One that was not
 // deleted, and not because the call was cut short, is there and known.
 func (s *saga) undoCreate(ctx context.Context, u undo, proved bool) error {
-	if err := s.unmake(ctx, u, proved); err != nil {
+	if err := s.deleteCreated(ctx, u, proved); err != nil {
 		if outcomeUnknown(ctx, err) {
 			return err
 		}
 		row := *u.made
 		row.InputHash = ""
-		return s.journal.alongside(err, state.Batch{PutRows: []*state.Row{&row}})
+		return s.journal.commitAfterFailure(err, state.Batch{PutRows: []*state.Row{&row}})
 	}
 	return s.journal.commit(state.Batch{DeleteRows: []string{u.id}})
 }
 
-// unmake deletes what this run made.
-func (s *saga) unmake(ctx context.Context, u undo, proved bool) error {
+// deleteCreated deletes what this run made.
+func (s *saga) deleteCreated(ctx context.Context, u undo, proved bool) error {
 	if u.made.Kind == model.KindData {
 		return nil
 	}
-	made := s.madeWith(u)
+	made := s.appliedInputs(u)
 	request := s.caller.madeRequest(u.made, made, made)
 	_, err := s.caller.mutate(ctx, "delete", u.made, proved, request, deleting)
 	return err
 }
 
-// madeWith are the inputs that something was made with: what they were made of is as it was,
+// appliedInputs are the inputs that something was made with: what they were made of is as it was,
 // since undos keep apart what they make anew. Those that do not resolve any more are absent.
-func (s *saga) madeWith(u undo) map[string]any {
+func (s *saga) appliedInputs(u undo) map[string]any {
 	values := s.resolver.valuesFor(u.node)
 	inputs, err := values.Concrete(u.node.Properties)
 	if err != nil {
@@ -102,18 +102,18 @@ func (s *saga) madeWith(u undo) map[string]any {
 // undoUpdate updates to the old inputs, as the values before the run give them (T-107),
 // and writes the old row back as it was.
 func (s *saga) undoUpdate(ctx context.Context, u undo, proved bool) error {
-	inputs, err := s.restoring().Concrete(u.prior.Properties)
+	inputs, err := s.rollbackValues().Concrete(u.prior.Properties)
 	if err != nil {
 		return err
 	}
-	request := s.caller.madeRequest(u.made, inputs, s.madeWith(u))
+	request := s.caller.madeRequest(u.made, inputs, s.appliedInputs(u))
 	if outputs, err := s.caller.mutate(ctx, "update", u.made, proved, request, model.Operations.Update); err != nil {
 		if len(outputs) == 0 {
 			return err
 		}
 		row := *u.made
 		row.InputHash, row.Outputs = "", overlaid(outputsOf(u.made), outputs)
-		return s.journal.alongside(err, state.Batch{PutRows: []*state.Row{&row}})
+		return s.journal.commitAfterFailure(err, state.Batch{PutRows: []*state.Row{&row}})
 	}
 	row := *u.prior
 	if s.rotated(u.prior) {
@@ -147,7 +147,7 @@ func (s *saga) rotated(row *state.Row) bool {
 // undoReplace deletes the new half, recorded beside the row of the old one, and creates
 // the old one again.
 func (s *saga) undoReplace(ctx context.Context, u undo) error {
-	inputs, row, err := s.revived(u)
+	inputs, row, err := s.prepareRecreate(u)
 	if err != nil {
 		return err
 	}
@@ -155,13 +155,13 @@ func (s *saga) undoReplace(ctx context.Context, u undo) error {
 	if err := s.journal.ahead(state.Batch{PutRows: []*state.Row{row}, PutPending: []*state.PendingDestroy{entry}}); err != nil {
 		return err
 	}
-	if err := s.unmake(ctx, u, writtenAhead); err != nil {
+	if err := s.deleteCreated(ctx, u, writtenAhead); err != nil {
 		return err
 	}
 	if err := s.journal.commit(state.Batch{DeletePending: []string{u.id}}); err != nil {
 		return err
 	}
-	return goneAlready(s.revive(ctx, u, row, inputs, notWrittenAhead), u.prior)
+	return withDeletedHint(s.recreate(ctx, u, row, inputs, notWrittenAhead), u.prior)
 }
 
 // undoDestroy creates an old half again that went in phase 0. Where the create of the new
@@ -172,20 +172,20 @@ func (s *saga) undoDestroy(ctx context.Context, u undo) error {
 		return model.Errorf(model.ProviderError, model.ClassUnknown,
 			"%s was destroyed before its replacement, which failed and may exist; apply again to finish the replace", u.id)
 	}
-	inputs, row, err := s.revived(u)
+	inputs, row, err := s.prepareRecreate(u)
 	if err != nil {
 		return err
 	}
 	if err := s.journal.ahead(state.Batch{PutRows: []*state.Row{row}}); err != nil {
 		return err
 	}
-	return goneAlready(s.revive(ctx, u, row, inputs, writtenAhead), u.prior)
+	return withDeletedHint(s.recreate(ctx, u, row, inputs, writtenAhead), u.prior)
 }
 
-// revived is the row of an old half that is about to be created again, and the inputs for
+// prepareRecreate is the row of an old half that is about to be created again, and the inputs for
 // that, as what earlier undos created again gives them.
-func (s *saga) revived(u undo) (inputs map[string]any, row *state.Row, err error) {
-	if inputs, err = s.restoring().Concrete(u.prior.Properties); err != nil {
+func (s *saga) prepareRecreate(u undo) (inputs map[string]any, row *state.Row, err error) {
+	if inputs, err = s.rollbackValues().Concrete(u.prior.Properties); err != nil {
 		return nil, nil, err
 	}
 	ahead := *u.prior
@@ -194,14 +194,14 @@ func (s *saga) revived(u undo) (inputs map[string]any, row *state.Row, err error
 	return inputs, &ahead, nil
 }
 
-// revive creates an old half again and confirms its row: what was recorded, with the
+// recreate creates an old half again and confirms its row: what was recorded, with the
 // outputs of this create.
-func (s *saga) revive(ctx context.Context, u undo, row *state.Row, inputs map[string]any, proved bool) error {
-	if err := s.caller.make(ctx, row, inputs, nil, proved); err != nil {
+func (s *saga) recreate(ctx context.Context, u undo, row *state.Row, inputs map[string]any, proved bool) error {
+	if err := s.caller.create(ctx, row, inputs, nil, proved); err != nil {
 		return err
 	}
 	node := &ir.Node{ID: row.ID, Type: row.Type, Properties: row.Properties}
-	digests, err := plan.RefDigests(node, s.Schemas, s.restoring(), s.journal.sealer().covert, s.Secrets.salt())
+	digests, err := plan.RefDigests(node, s.Schemas, s.rollbackValues(), s.journal.sealer().isSecretOutput, s.Secrets.salt())
 	if err != nil {
 		return err
 	}
@@ -222,9 +222,9 @@ func (s *saga) revive(ctx context.Context, u undo, row *state.Row, inputs map[st
 	return nil
 }
 
-// restoring are the values that undos resolve with: what was recorded when the run
+// rollbackValues are the values that undos resolve with: what was recorded when the run
 // started, as far as undos did not make it anew.
-func (s *saga) restoring() resolve.Values {
+func (s *saga) rollbackValues() resolve.Values {
 	values := s.resolver.before
 	values.Output = func(ref model.Reference) (any, bool) {
 		if outputs, ok := s.restored[ref.NodeID]; ok {

@@ -36,7 +36,7 @@ func (e *evaluation) fill(pieces []piece, template string, args []any) (string, 
 // Python, by the same code as the language's own.
 func (e *evaluation) format(v any, conversion byte, spec string) (string, error) {
 	if conversion == 'r' || conversion == 'a' {
-		if err := e.charge(sizeOf(v)); err != nil {
+		if err := e.chargeText(sizeOf(v)); err != nil {
 			return "", err
 		}
 	}
@@ -65,7 +65,7 @@ func (e *evaluation) format(v any, conversion byte, spec string) (string, error)
 	}
 	// What is padded is text that is made, beside the text that it becomes part of.
 	const huge = 1 << 40 // whose sum is still an int
-	if err := e.charge(int(min(max(f.Precision, 0), huge) + min(max(f.Width, 0), huge)*int64(len(f.Fill)))); err != nil {
+	if err := e.chargeText(int(min(max(f.Precision, 0), huge) + min(max(f.Width, 0), huge)*int64(len(f.Fill)))); err != nil {
 		return "", err
 	}
 	made, err := formatted(f, v, name)

@@ -40,13 +40,15 @@ func (vs Values) Resolve(v any) (any, error) {
 }
 
 // Sized is Resolve, and the size of the result in bytes of JSON, escapes not counted.
-func (vs Values) Sized(v any) (resolved any, size int, err error) { return vs.within(v, MaxValue) }
+func (vs Values) Sized(v any) (resolved any, size int, err error) {
+	return vs.resolveLimited(v, MaxValue)
+}
 
-// within resolves a value that may have room bytes, and says how many it has.
-func (vs Values) within(v any, room int) (resolved any, size int, err error) {
-	e := evaluation{values: vs, room: room, left: MaxText}
+// resolveLimited resolves a value that may have room bytes, and says how many it has.
+func (vs Values) resolveLimited(v any, room int) (resolved any, size int, err error) {
+	e := evaluation{values: vs, resultBudget: room, textBudget: MaxText}
 	resolved, err = e.value(v)
-	return resolved, room - e.room, err
+	return resolved, room - e.resultBudget, err
 }
 
 // Concrete resolves the inputs of a provider call: nothing in them may be a handle
@@ -80,7 +82,7 @@ func (vs Values) Lenient(properties map[string]any) map[string]any {
 }
 
 func (vs Values) concrete(property any, room int) (v any, size int, err error) {
-	if v, size, err = vs.within(property, room); err != nil {
+	if v, size, err = vs.resolveLimited(property, room); err != nil {
 		return nil, 0, err
 	}
 	if secret, ok := findSecret(v); ok {
@@ -102,9 +104,9 @@ func Outputs(byNode map[string]map[string]any) func(model.Reference) (any, bool)
 
 // evaluation is the resolution of one value.
 type evaluation struct {
-	values Values
-	room   int // bytes that the result may still have
-	left   int // bytes of text that combinators may still make
+	values       Values
+	resultBudget int // bytes that the result may still have
+	textBudget   int // bytes of text that combinators may still make
 }
 
 // value resolves a part of the result.
@@ -114,14 +116,14 @@ func (e *evaluation) value(v any) (any, error) {
 		return nil, err
 	}
 	if handle {
-		if err := e.keep(sizeOf(found)); err != nil {
+		if err := e.chargeResult(sizeOf(found)); err != nil {
 			return nil, err
 		}
 		return model.Clone(found), nil
 	}
 	switch v := v.(type) {
 	case []any:
-		if err := e.keep(listSize(len(v))); err != nil {
+		if err := e.chargeResult(listSize(len(v))); err != nil {
 			return nil, err
 		}
 		out := make([]any, len(v))
@@ -134,7 +136,7 @@ func (e *evaluation) value(v any) (any, error) {
 		}
 		return out, nil
 	case map[string]any:
-		if err := e.keep(keysSize(v)); err != nil {
+		if err := e.chargeResult(keysSize(v)); err != nil {
 			return nil, err
 		}
 		out := make(map[string]any, len(v))
@@ -147,7 +149,7 @@ func (e *evaluation) value(v any) (any, error) {
 		}
 		return out, nil
 	}
-	return v, e.keep(sizeOf(v))
+	return v, e.chargeResult(sizeOf(v))
 }
 
 // handle is what a handle stands for, which belongs to whoever made it; false for what is

@@ -25,27 +25,27 @@ func oversize(format string, args ...any) error {
 	return model.Errorf(model.ProviderError, model.ClassUser, "%w", tooLargeError{fmt.Sprintf(format, args...)})
 }
 
-// keep takes n bytes of the result off what it may still have.
-func (e *evaluation) keep(n int) error {
-	if n > e.room {
+// chargeResult takes n bytes of the result off what it may still have.
+func (e *evaluation) chargeResult(n int) error {
+	if n > e.resultBudget {
 		return oversize("it is larger than the %d bytes that a value, and the inputs of a resource together, may have: at least %d; "+
-			"make what it is made of smaller, or split it over several resources", MaxValue, MaxValue-e.room+n)
+			"make what it is made of smaller, or split it over several resources", MaxValue, MaxValue-e.resultBudget+n)
 	}
-	e.room -= n
+	e.resultBudget -= n
 	return nil
 }
 
-// charge takes n bytes off the text that may still be made. No text may be larger than the
+// chargeText takes n bytes off the text that may still be made. No text may be larger than the
 // whole result.
-func (e *evaluation) charge(n int) error {
+func (e *evaluation) chargeText(n int) error {
 	switch {
 	case n > MaxValue:
 		return oversize("it is larger than the %d bytes that a value may have: a text that is made for it would have %d; "+
 			"make what it is made of smaller, or split it over several resources", MaxValue, n)
-	case n > e.left:
+	case n > e.textBudget:
 		return oversize("the texts that are made for it are larger than %d bytes in all; nest fewer of them in one another", MaxText)
 	}
-	e.left -= n
+	e.textBudget -= n
 	return nil
 }
 
@@ -63,7 +63,7 @@ func (t *text) add(part string) {
 }
 
 func (e *evaluation) joined(t text) (string, error) {
-	if err := e.charge(t.size); err != nil {
+	if err := e.chargeText(t.size); err != nil {
 		return "", err
 	}
 	if len(t.parts) == 1 {
@@ -82,7 +82,7 @@ func (e *evaluation) textOf(v any) (string, error) {
 	if s, ok := v.(string); ok {
 		return s, nil
 	}
-	if err := e.charge(sizeOf(v)); err != nil {
+	if err := e.chargeText(sizeOf(v)); err != nil {
 		return "", err
 	}
 	return model.Text(v), nil
@@ -105,15 +105,15 @@ func (vs Values) Fits(properties map[string]any) error {
 // sizeWithin is the size that a value resolves to; 0 of one that is not known.
 func (vs Values) sizeWithin(v any, room int) (int, error) {
 	if symbolic(v) {
-		_, size, err := vs.within(v, room)
+		_, size, err := vs.resolveLimited(v, room)
 		if err != nil {
 			return 0, err
 		}
 		return size, nil
 	}
-	e := evaluation{room: room}
+	e := evaluation{resultBudget: room}
 	size := sizeOf(v)
-	return size, e.keep(size)
+	return size, e.chargeResult(size)
 }
 
 // symbolic reports whether there is a handle in v.
