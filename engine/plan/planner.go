@@ -70,6 +70,22 @@ func New(in Input) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	p := newPlan(&in, snapshot, moves, chosen)
+	err = p.diffAndCheck(&in, d, chosen)
+	if err != nil && p.Refused == nil {
+		return nil, err
+	}
+	p.selected = chosen.count(p.Changes)
+	p.Outputs = outputChanges(p, chosen)
+	p.findUnsealed()
+	if missing := p.requireOutputSecrets(); err == nil && missing != nil {
+		return nil, missing
+	}
+	return p, err
+}
+
+// newPlan returns a plan that has its context but no changes yet.
+func newPlan(in *Input, snapshot *state.Snapshot, moves *Moves, chosen *selection) *Plan {
 	p := &Plan{
 		Compilation:    in.Compilation,
 		Graph:          in.Graph,
@@ -91,17 +107,7 @@ func New(in Input) (*Plan, error) {
 	if !in.Secrets.Skip {
 		p.resolve = in.Secrets.Resolve
 	}
-	err = p.diffAndCheck(&in, d, chosen)
-	if err != nil && p.Refused == nil {
-		return nil, err
-	}
-	p.selected = chosen.count(p.Changes)
-	p.Outputs = outputChanges(p, chosen)
-	p.findUnsealed()
-	if missing := p.requireOutputSecrets(); err == nil && missing != nil {
-		return nil, missing
-	}
-	return p, err
+	return p
 }
 
 // diffAndCheck is the pipeline from the diff on, in the order of engine.md 3.1. The guard is
