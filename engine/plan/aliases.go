@@ -10,16 +10,16 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Moves are the recorded rows that take the new id of a renamed node (DF-21…DF-24). The
-// plan is made over a snapshot in which they have moved; a run has to record that, in one
+// Moves lists the rows that take the new id of a renamed node (DF-21…DF-24). The plan is computed
+// against a snapshot in which the rows have already moved, so a run must record the moves, in one
 // write, before it does anything else.
 type Moves struct {
 	From  map[string]string // old id → new id
 	batch state.Batch
 }
 
-// shifts reports whether a node takes an id that another one gives up. That must be recorded at
-// once: without the aliases, the next config would take the one's row for the other's.
+// shifts reports whether a node takes an id that another node gives up. Such a move must be
+// recorded at once: a later config without the aliases would match the rows to the wrong nodes.
 func (m *Moves) shifts() bool {
 	if m == nil {
 		return false
@@ -32,8 +32,8 @@ func (m *Moves) shifts() bool {
 	return false
 }
 
-// Batch is the one write that records the moves: the state never holds neither id. The
-// caller stamps the rows.
+// Batch returns the write that records the moves. It is atomic, so each row always exists under its
+// old or its new id. The caller sets the epoch and time of the rows.
 func (m *Moves) Batch() state.Batch { return m.batch }
 
 // former maps new ids to old ones.
@@ -48,9 +48,9 @@ func (m *Moves) former() map[string]string {
 	return former
 }
 
-// migrate gives the rows of renamed nodes their new ids, in a copy of the snapshot. A
-// renamed node and what depends on it plan as they would have under the old id; so a
-// pure rename changes nothing, and a mark to look again stays.
+// migrate returns a copy of the snapshot in which the rows of renamed nodes have their new ids. A
+// renamed node and its dependents plan as they would have under the old id: a pure rename is a
+// noop, and a poisoned row stays poisoned.
 func migrate(in *Input) (*state.Snapshot, *Moves, error) {
 	from, err := aliasMoves(in.Compilation.Document, in.Snapshot)
 	if err != nil || len(from) == 0 {
@@ -61,7 +61,7 @@ func migrate(in *Input) (*state.Snapshot, *Moves, error) {
 	if err := m.rehashDeclared(in.Compilation); err != nil {
 		return nil, nil, err
 	}
-	// The others are, for example, of an environment that is left out.
+	// Rows that are not declared may belong to an excluded environment, for example.
 	m.rehashRecorded(func(id string) bool { return in.Compilation.Document.Node(id) == nil })
 	if _, err := m.redigest(in.Secrets); err != nil {
 		return nil, nil, err
@@ -70,9 +70,9 @@ func migrate(in *Input) (*state.Snapshot, *Moves, error) {
 	return m.after, moves, nil
 }
 
-// rehashDeclared gives a declared row the config's hash if it had the one that the config would
-// have under the old ids, and leaves it alone otherwise: what was up to date still is, and
-// what was not is still found. An empty hash stays empty (DF-24).
+// rehashDeclared gives a declared row the config's hash if its recorded hash is the one that the
+// config has under the old ids. Other rows keep theirs, so the diff still finds them out of date.
+// An empty hash stays empty (DF-24).
 func (m *migration) rehashDeclared(c *ir.Compilation) error {
 	former, err := m.formerHashes(c.Document.Nodes)
 	if err != nil {
@@ -87,9 +87,9 @@ func (m *migration) rehashDeclared(c *ir.Compilation) error {
 	return nil
 }
 
-// formerHashes are the Merkle hashes that the config would have if nothing in it had been
-// renamed, by new id. A node that is declared under an id which another one takes its row
-// from is not what that row stands for: it gets an id of its own.
+// formerHashes returns, by new id, the Merkle hashes that the config would have without the
+// renames. A new node that reuses an id vacated by a rename gets a placeholder id, because the row
+// under that id belongs to the renamed node.
 func (m *migration) formerHashes(nodes []ir.Node) (map[string]string, error) {
 	back := maps.Clone(m.back)
 	for i := range nodes {

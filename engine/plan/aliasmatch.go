@@ -10,11 +10,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// aliasMoves pairs old ids with new ones (DF-21). A node without a row takes the first of
-// its aliases that is recorded; if that is declared as well, its own row is free then, and
-// it takes what it was called before: names that shift are followed from their free end.
-// What would lose an object is refused: names that go round, one that two nodes claim, and
-// one of a node that stays.
+// aliasMoves maps old ids to new ones (DF-21). A node without a row takes the row of its first
+// recorded alias. If that id is still declared, its node now has no row and is treated the same
+// way, so a chain of renames is followed from its free end.
+//
+// Aliases that would lose an object are errors: a cycle, an alias that two nodes claim, and an
+// alias of a node that keeps its id.
 func aliasMoves(doc *ir.Document, snapshot *state.Snapshot) (map[string]string, error) {
 	r := renames{doc: doc, snapshot: snapshot, moves: map[string]string{}}
 	for i := range doc.Nodes {
@@ -41,7 +42,7 @@ type renames struct {
 	moves    map[string]string // old id → new id
 }
 
-// former is the first alias of a node that is recorded; "" without one.
+// former returns the id of n's first alias that has a row, or "".
 func (r *renames) former(n *ir.Node) string {
 	for _, alias := range n.Aliases {
 		old := alias
@@ -55,8 +56,7 @@ func (r *renames) former(n *ir.Node) string {
 	return ""
 }
 
-// follow gives a node whose id is free the row that it had under its former one, and goes on
-// with what is free then.
+// follow moves the row of n's former id to n, then repeats for the node declared under the vacated id.
 func (r *renames) follow(n *ir.Node) error {
 	for n != nil {
 		old := r.former(n)
@@ -79,7 +79,8 @@ func (r *renames) follow(n *ir.Node) error {
 	return nil
 }
 
-// checkCycles refuses recorded nodes that take each other's names: none of them is free.
+// checkCycles returns an error if the aliases of recorded nodes form a cycle, which has no free id
+// to start from.
 func (r *renames) checkCycles() error {
 	settled := map[string]bool{}
 	for i := range r.doc.Nodes {
@@ -103,9 +104,10 @@ func (r *renames) checkCycles() error {
 	return nil
 }
 
-// checkVacated refuses to take the row from a node that is still declared and gets no other one,
-// unless the row shows whose it is: it is what the renamed node declares, and not what the
-// other one does, as after a rename that nobody recorded because nothing else was to be done.
+// checkVacated returns an error if a move takes the row of a node that is still declared and gets
+// no other row. The move is allowed if the row's properties match the renamed node and not the
+// remaining one. That happens when an earlier rename was not recorded because its run had nothing
+// else to do.
 func (r *renames) checkVacated(old string) error {
 	stays, to := r.doc.Node(old), r.moves[old]
 	if stays == nil || r.moves[r.former(stays)] == old {

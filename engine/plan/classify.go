@@ -29,8 +29,9 @@ func changedFields(n *ir.Node, row *state.Row) []string {
 	return changed
 }
 
-// classify turns what is known of a recorded node into a verdict (DF-7, DF-8). moved
-// tells which upstreams change in this run; nil in the first pass, where none does.
+// classify chooses between update and replace for a recorded node (DF-7, DF-8). moved reports
+// whether an upstream changes in this run. It is nil in the first pass, which assumes that none
+// does.
 func (d *differ) classify(c *candidate, moved func(id string) bool) verdict {
 	fields := slices.Clone(c.own)
 	if moved != nil {
@@ -85,8 +86,8 @@ func (c *candidate) immutable(fields []string) []string {
 	return immutableFields(c.schema, fields)
 }
 
-// immutableFields picks the immutable ones. Fields and types that the schema does not
-// know count as mutable (DF-9).
+// immutableFields returns those of fields that are immutable. Unknown fields and types count as
+// mutable (DF-9).
 func immutableFields(schema *model.ResourceType, fields []string) []string {
 	if schema == nil {
 		return nil

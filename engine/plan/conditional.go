@@ -8,18 +8,18 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// ReplaceCheck decides, once everything that a node depends on is done, whether its
-// conditional replace is needed (DF-20).
+// ReplaceCheck decides whether a conditional replace is needed, after all of the node's
+// dependencies have been applied (DF-20).
 type ReplaceCheck struct {
 	Schemas *model.Schemas
 	Digests SecretDigests // compares salted digests; nil = there is no install key
-	Before  Values        // what was recorded when the run started
+	Before  Values        // the values at the start of the run
 	Now     Values
 }
 
-// Decide is what the change comes to, with the fields that really differ, sorted: a
-// Replace as planned, an Update of mutable fields, or a Noop that only moves the row on.
-// It calls nobody. A row that is marked for a look never comes to a noop.
+// Decide returns the action that c needs and the sorted fields that actually differ: Replace as
+// planned, Update if only mutable fields differ, or Noop if only the row needs rewriting. It calls
+// no provider. A poisoned row never results in Noop.
 func (j ReplaceCheck) Decide(c *Change) (action Action, fields []string, err error) {
 	for _, field := range c.fields() {
 		differs, err := j.differs(c, field)
@@ -40,7 +40,7 @@ func (j ReplaceCheck) Decide(c *Change) (action Action, fields []string, err err
 	}
 }
 
-// fields are those of either side, ignored ones excepted, sorted.
+// fields returns the sorted union of the desired and the recorded fields, without ignored ones.
 func (c *Change) fields() []string {
 	var fields []string
 	for field := range c.Desired.Properties {
@@ -53,9 +53,9 @@ func (c *Change) fields() []string {
 	return slices.DeleteFunc(slices.Compact(fields), func(field string) bool { return slices.Contains(c.Desired.IgnoreChanges, field) })
 }
 
-// differs compares what a field gives now with what the row was written with: by the
-// digest that it records, else by what its recorded property gave when the run started.
-// Handles of secrets and of others' outputs compare as they are written.
+// differs reports whether a field now resolves to a different value than at the last apply. It
+// compares with the recorded digest or, without one, with the recorded property as it resolved at
+// the start of the run. Secrets and stack outputs are compared by handle, not by value.
 func (j ReplaceCheck) differs(c *Change, field string) (bool, error) {
 	want, desired := c.Desired.Properties[field]
 	have, recorded := c.Prior.Properties[field]
@@ -89,10 +89,10 @@ func (j ReplaceCheck) differs(c *Change, field string) (bool, error) {
 	before := markStackOutputs(j.Before)
 	before.Secret = secretName
 	was, err := before.Resolve(have)
-	return err != nil || !ir.Equal(was, resolved), nil //nolint:nilerr // what does not resolve any more is another value
+	return err != nil || !ir.Equal(was, resolved), nil //nolint:nilerr // a value that no longer resolves counts as different
 }
 
-// secretName stands for a secret's value where only its handle is compared.
+// secretName resolves a secret to a placeholder, so that handles are compared instead of values.
 func secretName(ref model.SecretRef) (string, error) {
 	return model.KeySecretRef + "\x00" + ref.Provider + "\x00" + ref.Name, nil
 }

@@ -9,10 +9,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// createFirst flags the replaces that create before they destroy: those of the nodes
-// that declare it and of everything these depend on, over all edges. Otherwise the old
-// half of an upstream would go while a kept dependent still uses it (DF-30). A replace
-// that is being finished keeps the mode it began in (EX-13).
+// createFirst sets CreateBeforeDestroy on the replaces of the nodes that declare it and of their
+// transitive dependencies, over all edges. Otherwise the old half of an upstream would be destroyed
+// while a dependent still uses it (DF-30). An interrupted replace keeps its original mode (EX-13).
 func createFirst(changes []Change, g *graph.Graph) {
 	if g == nil {
 		return
@@ -37,10 +36,12 @@ func createFirst(changes []Change, g *graph.Graph) {
 	}
 }
 
-// makeCertain takes the condition from every replace one of whose changed immutable
-// fields refers to a node that is replaced destroy-first: it has to go before that
-// node does, so its replace cannot wait for a judgement (DF-31). One that is made first never
-// goes early: it may stand behind a replace that is finished in the mode it began in.
+// makeCertain makes a conditional replace unconditional if one of its changed immutable fields
+// refers to a node that is replaced destroy-first. The dependent must be destroyed before that
+// node, so the decision cannot wait for the new value (DF-31).
+//
+// Create-first replaces are skipped, since they are never destroyed early. One can still have a
+// destroy-first upstream: an interrupted replace that keeps its original mode.
 func makeCertain(changes []Change, schemas *model.Schemas) {
 	goes := map[string]bool{}
 	for i := range changes {
@@ -63,9 +64,9 @@ func makeCertain(changes []Change, schemas *model.Schemas) {
 	}
 }
 
-// dropCollisions turns every create-first replace whose two halves would bear one
-// identity into a destroy-first one, with a warning; where another node that declares
-// create-before-destroy needs it, there is no safe order and the plan fails (PL-11).
+// dropCollisions turns a create-first replace into a destroy-first one, with a warning, if the old
+// and the new object would have the same identity. If a dependent declares create_before_destroy,
+// no order is safe and the plan fails (PL-11).
 func dropCollisions(changes []Change, doc *ir.Document, g *graph.Graph, schemas *model.Schemas) (warnings []string, err error) {
 	for i := range changes {
 		c := &changes[i]
@@ -88,13 +89,13 @@ func dropCollisions(changes []Change, doc *ir.Document, g *graph.Graph, schemas 
 	return warnings, nil
 }
 
-// collides reports whether old and new half of a replace would bear one identity: whether
-// all fields that make it up stay as they are. Halves of a type without any never do, nor
-// do those of which a part of it follows what the run changes (X-51a).
+// collides reports whether the old and the new object of a replace would have the same identity,
+// that is, whether all identity fields are unchanged. It returns false if the type has no identity
+// fields, or if a field in schema.Identity reads a value that the run changes (X-51a).
 func collides(c *Change, schemas *model.Schemas) bool {
 	schema := schemaOf(schemas, c.Desired.Type)
 	if schema == nil {
-		return true // nobody can tell
+		return true // unknown type: assume the worst
 	}
 	identity := schema.IdentityFields()
 	for _, field := range identity {

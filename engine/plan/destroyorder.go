@@ -2,11 +2,10 @@ package plan
 
 import "strings"
 
-// EarlyDestroys are the changes whose recorded half is destroyed before anything is made
-// (EX-42), by node id: what was made from a node that is replaced destroy-first, and goes
-// in the same run, goes before it; so does, in turn, what was made from that. The replaced
-// nodes that nothing waits for are not among them: each is destroyed right before it is
-// made again.
+// EarlyDestroys returns, by node id, the changes whose recorded object is destroyed before anything
+// is created (EX-42). These are the transitive dependents of destroy-first replaces that the run is
+// certain to destroy too. A replaced node that is not itself such a dependent is omitted: it is
+// destroyed just before it is recreated.
 func (p *Plan) EarlyDestroys() map[string]*Change {
 	var frontier []string
 	for i := range p.Changes {
@@ -44,8 +43,7 @@ func (p *Plan) EarlyDestroys() map[string]*Change {
 	return early
 }
 
-// certainlyDestroys reports whether what is recorded goes in the run, whatever comes out on
-// the way, and before anything is made.
+// certainlyDestroys reports whether the change is a delete or an unconditional destroy-first replace.
 func (c *Change) certainlyDestroys() bool {
 	return c.Action == Delete || c.Action == Replace && !c.Conditional && !c.CreateBeforeDestroy
 }

@@ -10,23 +10,22 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// DiffInput is what a diff compares (DF-1). Document and Graph are nil when nothing
-// is desired.
+// DiffInput holds the two sides of a diff (DF-1). Document and Graph are nil if no nodes are desired.
 type DiffInput struct {
 	Document *ir.Document
 	Hashes   map[string]string // node id → Merkle hash
 	Graph    *graph.Graph      // of Document
 	Snapshot *state.Snapshot
 	Schemas  *model.Schemas
-	Force    []string      // ids to replace whatever they look like (DF-16)
+	Force    []string      // ids to replace even if unchanged (DF-16)
 	Digests  SecretDigests // compares salted digests; nil = there is no install key
 	Unsealer Unsealer      // opens sealed outputs; nil = they are not readable
-	// SkipSecrets: whatever takes a key to compare counts as unmoved (cli.md 22).
+	// SkipSecrets treats values whose comparison needs a key as unchanged (cli.md 22).
 	SkipSecrets bool
 }
 
-// Diff decides what happens to every id of either side, sorted by id (DF-1…DF-17,
-// DF-20, DF-30, DF-31, EX-13). It calls nobody and changes nothing that it is given.
+// Diff returns a change for every desired or recorded node, sorted by id (DF-1…DF-17, DF-20, DF-30,
+// DF-31, EX-13). It calls no provider and does not modify its input.
 func Diff(in DiffInput) ([]Change, error) {
 	d, err := newDiffer(in)
 	if err != nil {
@@ -35,8 +34,8 @@ func Diff(in DiffInput) ([]Change, error) {
 	return d.result(), nil
 }
 
-// differ holds one diff. Desired nodes are numbered as in the document, which is
-// sorted as the graph is.
+// differ holds the state of one diff. A node has the same index in desired, in the document and in
+// the graph.
 type differ struct {
 	in      DiffInput
 	values  Values
@@ -44,27 +43,27 @@ type differ struct {
 	scratch []byte
 }
 
-// candidate is a desired node on its way to a verdict. Of a node with nothing to do
-// nothing more is kept, so that a plan costs what changes and not what exists.
+// candidate is a desired node being classified. work stays nil for an unchanged node, so that
+// memory use follows the number of changes and not the number of nodes.
 type candidate struct {
 	node *ir.Node
 	row  *state.Row
 	*work
 }
 
-// work is what is known of a candidate that does not simply stay as it is.
+// work is the diff state of a candidate that may change.
 type work struct {
 	hash      string
 	schema    *model.ResourceType // nil: unknown type (DF-9)
-	own       []string            // fields that differ by themselves (DF-4), sorted
-	refs      refChanges          // what its references give now (DF-11a)
+	own       []string            // fields edited in the config (DF-4), sorted
+	refs      refChanges          // fields whose referenced values changed (DF-11a)
 	first     Action              // of the first pass, forced replaces included
 	verdict   verdict             // of the last pass so far
-	stale     bool                // depends on something that is made anew (DF-12)
-	indirect  bool                // reads something that follows a value which moved earlier
-	rotated   bool                // holds a secret that is not the recorded one (PL-5)
-	requested bool                // to be replaced on demand
-	forced    bool                // for no other reason
+	stale     bool                // depends on a node that is created or replaced (DF-12)
+	indirect  bool                // reads an upstream for which changesWithoutHash is true
+	rotated   bool                // uses a rotated secret (PL-5)
+	requested bool                // listed in DiffInput.Force
+	forced    bool                // that request is the only reason for the action
 	pending   *state.PendingDestroy
 }
 
@@ -75,8 +74,8 @@ type verdict struct {
 	conditional bool
 }
 
-// newDiffer makes the first pass (the ladder, engine.md 2.2): every node by itself, its
-// upstreams taken to stay as they are.
+// newDiffer runs the first pass (the ladder of engine.md 2.2), which classifies each node on the
+// assumption that its upstreams do not change.
 func newDiffer(in DiffInput) (*differ, error) {
 	var key missingKeyTracker
 	if in.Unsealer != nil {
@@ -113,7 +112,7 @@ func newDiffer(in DiffInput) (*differ, error) {
 	return d, nil
 }
 
-// result makes the second pass and lists the verdicts.
+// result runs the second pass and returns the changes.
 func (d *differ) result() []Change {
 	d.secondPass()
 	changes := d.changes()
@@ -122,7 +121,7 @@ func (d *differ) result() []Change {
 	return changes
 }
 
-// find is nil for what is not declared.
+// find returns the candidate for id, or nil if id is not declared.
 func (d *differ) find(id string) *candidate {
 	if d.in.Graph == nil {
 		return nil
@@ -134,8 +133,8 @@ func (d *differ) find(id string) *candidate {
 	return &d.desired[place]
 }
 
-// kindFlip stops a plan in which a provider release turned a type with recorded rows
-// from resource to data source or back (DF-26).
+// kindFlip returns the error for rows whose type a provider release changed from resource to data
+// source or back (DF-26).
 func kindFlip(ids []string) error {
 	return model.Errorf(model.RegistryError, model.ClassUser,
 		"the provider turned a resource into a data source or back for %s; use the provider version that recorded them",
@@ -147,8 +146,8 @@ func (d *differ) firstPass(c *candidate) error {
 	pending := d.in.Snapshot.Pending[id]
 	switch {
 	case pending != nil && (c.row == nil || c.row.Status != state.StatusCreated):
-		// An interrupted replace is finished as what it was, never by a create beside
-		// a delete: the two may claim one identity (EX-13).
+		// Resume an interrupted replace as a replace. A separate create and delete could both
+		// address the same object (EX-13).
 		d.examine(c).pending = pending
 		c.decide(verdict{action: Replace, fields: changedFields(c.node, pending.Row)})
 	case c.row == nil, c.row.Status != state.StatusCreated:
@@ -172,7 +171,7 @@ func (d *differ) firstPass(c *candidate) error {
 	return nil
 }
 
-// examine begins the work on a candidate, with a noop as its verdict so far.
+// examine returns c.work, first initializing it to a noop if it is nil.
 func (d *differ) examine(c *candidate) *work {
 	if c.work == nil {
 		c.work = &work{
@@ -182,12 +181,12 @@ func (d *differ) examine(c *candidate) *work {
 	return c.work
 }
 
-// decide is the verdict of the first pass.
+// decide sets the verdict of the first pass.
 func (c *candidate) decide(v verdict) { c.first, c.verdict = v.action, v }
 
-// force replaces a node on demand (DF-16): everything but a create of what is not
-// recorded. What is replaced anyway keeps its reasons. A data source is read again, it
-// has nothing to replace (DF-17).
+// force applies a requested replace (DF-16). A node without any record stays a create, and a node
+// that is replaced anyway keeps its changed fields. A data source is read again instead of being
+// replaced (DF-17).
 func (d *differ) force(c *candidate) {
 	if c.row == nil && (c.work == nil || c.pending == nil) {
 		return
@@ -206,13 +205,12 @@ func (d *differ) force(c *candidate) {
 	}
 }
 
-// forcedField stands for the fields of a change that was asked for.
+// forcedField is the placeholder in ChangedFields for a forced change.
 const forcedField = "(forced)"
 
-// secondPass classifies again whatever may change because an upstream does (DF-12…
-// DF-14). It runs in dependency order, so that an upstream's verdict is final before
-// a dependent asks for it, and a replace that this pass brings about reaches further.
-// It may run again after more was decided.
+// secondPass reclassifies the nodes that may change because an upstream does (DF-12…DF-14). It runs
+// in dependency order, so an upstream's verdict is final before its dependents read it, and a
+// replace found in this pass propagates. It may be run again after further changes are added.
 func (d *differ) secondPass() {
 	var moving []int
 	for i := range d.desired {
@@ -247,8 +245,7 @@ func (d *differ) secondPass() {
 	}
 }
 
-// keepForced keeps a replace that was asked for from becoming less because an upstream
-// changes as well: what it was to replace is replaced, for certain.
+// keepForced keeps a requested replace unconditional after the second pass has reclassified the node.
 func (c *candidate) keepForced() {
 	if c.verdict.action != Replace {
 		c.forced = true
@@ -259,18 +256,19 @@ func (c *candidate) keepForced() {
 
 func (c *candidate) isStale() bool { return c.work != nil && c.stale }
 
-// recreated: the node gets a new physical identity.
+// recreated reports whether the node gets a new physical identity.
 func (c *candidate) recreated() bool {
 	return c.work != nil && (c.verdict.action == Create || c.verdict.action == Replace)
 }
 
-// changesOutputs: the node may have other outputs after this run (DF-7).
+// changesOutputs reports whether this run may change the node's outputs (DF-7).
 func (c *candidate) changesOutputs() bool {
 	return c.work != nil && (c.first != Noop || c.stale || c.indirect)
 }
 
-// readsHiddenChange reports whether a node reads what follows a value that moved in an earlier run,
-// which did not get that far: the hashes do not tell of it, and one run must do (DF-15).
+// readsHiddenChange reports whether c reads an upstream whose change the hashes do not show,
+// typically because an earlier run stopped before propagating a value. Such changes must still
+// converge in one run (DF-15).
 func (d *differ) readsHiddenChange(c *candidate) bool {
 	return c.row != nil && len(fieldsReading(c.node, func(id string) bool {
 		up := d.find(id)
@@ -278,15 +276,15 @@ func (d *differ) readsHiddenChange(c *candidate) bool {
 	})) > 0
 }
 
-// changesWithoutHash: a value that moved earlier makes the node change although its hash is the desired
-// one (DF-11a), or was until that change began; or a secret that rotated does (PL-5a), of which
-// no hash tells either; or it reads what follows.
+// changesWithoutHash reports whether the node changes for a reason that its hash does not show: a
+// referenced value changed while the row has the desired hash or was poisoned by an unfinished
+// update (DF-11a), a secret rotated (PL-5a), or it reads such a node.
 func (c *candidate) changesWithoutHash() bool {
 	return c.work != nil && (c.indirect || c.rotated || len(c.refs.moved) > 0 && (c.row.InputHash == c.hash || c.row.InputHash == ""))
 }
 
-// changingUpstreams says which upstreams of c count as moved (DF-7). A poisoned row is not
-// replaced for an upstream that keeps its identity.
+// changingUpstreams returns a predicate for the upstreams of c that count as changing (DF-7). A
+// poisoned row is not replaced because of an upstream that keeps its identity.
 func (d *differ) changingUpstreams(c *candidate) func(id string) bool {
 	poisoned := c.row.InputHash == ""
 	return func(id string) bool {
@@ -302,8 +300,8 @@ func (d *differ) changingUpstreams(c *candidate) func(id string) bool {
 	}
 }
 
-// keepsOutputs reports whether no upstream of a field changes its outputs in this
-// run; only then a verdict on consumed values counts (DF-11a).
+// keepsOutputs reports whether all upstreams of a field keep their outputs in this run. Only then
+// is the comparison with the recorded digest valid (DF-11a).
 func (d *differ) keepsOutputs(c *candidate, field string, second bool) bool {
 	if !second {
 		return true
@@ -316,7 +314,7 @@ func (d *differ) keepsOutputs(c *candidate, field string, second bool) bool {
 	return true
 }
 
-// changes lists a verdict per id of either side.
+// changes returns one change for each desired or recorded id.
 func (d *differ) changes() []Change {
 	snapshot := d.in.Snapshot
 	changes := make([]Change, len(d.desired), len(d.desired)+len(snapshot.Pending))

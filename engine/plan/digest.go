@@ -11,13 +11,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// changesetFormat is the version of the digest's input; another layout needs another
-// number, so that no approval carries over by accident.
+// changesetFormat versions the input of the digest. Increment it when the layout changes, so that
+// no approval carries over by accident.
 const changesetFormat = 2
 
-// ChangesetDigest is the digest that an approval names (AP-33): "sha256:" and the hex
-// SHA-256 of the canonical changeset. It says what a run would do to which recorded
-// state, and nothing of where or when it was planned: no serial, no time, no revision.
+// ChangesetDigest returns the digest that an approval names (AP-33): "sha256:" and the hex SHA-256
+// of the canonical changeset. It covers the changes and the recorded state that they apply to. It
+// excludes serial, time and revision, so it does not depend on where or when the plan was made.
 func (p *Plan) ChangesetDigest() (string, error) {
 	if p.SecretsSkipped {
 		return "", model.Errorf(model.SecretsError, model.ClassUser,
@@ -105,9 +105,9 @@ func (c *Change) digestEntry() (map[string]any, error) {
 	return entry, nil
 }
 
-// desiredDigest is the Merkle hash. It does not cover ignored fields, which the config says
-// when something is made (DF-28); where there are any, they are digested with it. What
-// stays has them as they are recorded, and that is in the digest of the recorded side.
+// desiredDigest returns the Merkle hash, combined with the node's ignored fields if there are any.
+// The hash excludes those fields, but a create or replace uses their configured values (DF-28).
+// Other actions use the recorded values, which priorDigest covers.
 func desiredDigest(n *ir.Node, hash string) (string, error) {
 	ignored := map[string]any{}
 	for _, field := range n.IgnoreChanges {
@@ -121,8 +121,8 @@ func desiredDigest(n *ir.Node, hash string) (string, error) {
 	return ir.Digest(map[string]any{"hash": hash, "ignored": ignored})
 }
 
-// priorDigest covers what the recorded side is: not when, by whom or in which try it
-// was written.
+// priorDigest digests the recorded side of a change, excluding when, by which run and in which
+// attempt it was written.
 func priorDigest(row *state.Row, pending *state.PendingDestroy) (string, error) {
 	identity := map[string]any{"row": nil, "pending": nil}
 	if row != nil {
@@ -141,8 +141,8 @@ func priorDigest(row *state.Row, pending *state.PendingDestroy) (string, error) 
 	return digest, nil
 }
 
-// recordedDigest is ir.Digest, save that what a provider answered may hold an integer that
-// canonical JSON cannot.
+// recordedDigest is like ir.Digest, but also accepts integers outside the range of canonical JSON,
+// which a provider may have returned.
 func recordedDigest(v any) (string, error) {
 	data, err := ir.CanonicalJSON(v)
 	if model.IsKind(err, model.IRError) {
@@ -171,8 +171,8 @@ func rowIdentity(r *state.Row) map[string]any {
 	}
 }
 
-// external are the digests of the committed stack outputs that pending nodes and outputs
-// read: the values are handed on, so an approval covers them.
+// external returns the digests of the committed stack outputs that changing nodes and outputs read.
+// The run uses these values, so an approval must cover them.
 func (p *Plan) external() (map[string]any, error) {
 	digests := map[string]any{}
 	read := func(v any) error {
@@ -199,8 +199,8 @@ func (p *Plan) external() (map[string]any, error) {
 	return digests, read(p.Outputs.Set)
 }
 
-// digestEntry covers what is asked of outputs, those that stay as they are included: what
-// they say is not in any node's hash.
+// digestEntry returns the outputs' part of the changeset, unresolved outputs included. No node hash
+// covers them.
 func (o OutputChanges) digestEntry() map[string]any {
 	entry := map[string]any{"set": orEmpty(o.Set), "retired": texts(o.Retired)}
 	if len(o.Unresolved) > 0 {
@@ -209,8 +209,7 @@ func (o OutputChanges) digestEntry() map[string]any {
 	return entry
 }
 
-// distinct is sorted and without repetitions: the order in which patterns were given says
-// nothing.
+// distinct sorts and deduplicates patterns, so that their order does not affect the digest.
 func distinct(patterns []string) []string { return slices.Sorted(maps.Keys(set(patterns))) }
 
 func orEmpty(m map[string]any) map[string]any {

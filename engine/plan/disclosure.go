@@ -24,7 +24,8 @@ const (
 // withholds reports whether some values that are no secrets are replaced by digests.
 func (d Disclosure) withholds() bool { return d != "" && d != DiscloseAll }
 
-// publicFields is Fields of a declared node, as far as d discloses them; "" withholds nothing.
+// publicFields is like Fields for a declared node, but withholds values according to d. An empty d
+// withholds nothing.
 func (p *Plan) publicFields(c *Change, d Disclosure) (changes []FieldChange, omitted int) {
 	return p.fieldsInto(&valueDiff{isSecret: p.isSecret, public: d, schema: schemaOf(p.schemas, c.Desired.Type)}, c)
 }
@@ -35,8 +36,8 @@ func (w *valueDiff) conceals(before, after side) bool {
 	return w.public != "" && (holdsSecretOrSealed(before.value) || holdsSecretOrSealed(after.value) || w.isSecret(before.value) || w.isSecret(after.value))
 }
 
-// opaque reports whether a digest stands for the whole value of a field. It does for a field
-// that the schema no longer declares.
+// opaque reports whether the whole value of a field is shown as a digest. Under DisclosePrintable
+// that includes fields that the schema no longer declares.
 func (w *valueDiff) opaque(field string) bool {
 	if !w.public.withholds() {
 		return false
@@ -48,7 +49,7 @@ func (w *valueDiff) opaque(field string) bool {
 	return f == nil || f.Opaque
 }
 
-// masked is the value of a printable field with digests in place of its opaque members.
+// masked returns the value of a printable field with its opaque members replaced by digests.
 func (w *valueDiff) masked(field string, v any) any {
 	if !w.public.withholds() || w.opaque(field) {
 		return v

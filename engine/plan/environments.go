@@ -10,18 +10,18 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// environments says of which environment nodes and outputs are, in a run that leaves some
-// out (GR-25).
+// environments assigns nodes and outputs to environments, for a run that excludes some (GR-25).
 type environments struct {
-	of     map[string]string // id of a node or key of an output → the environment that it counts for
-	spared map[string]bool   // what only environments that are left out declare, nobody having recorded it
-	asked  bool              // somebody had to tell what these declare
+	of     map[string]string // node id or output key → environment
+	spared map[string]bool   // no recorded environment, but found to belong to an excluded one
+	asked  bool              // Input.LeftOut was called
 }
 
-// findEnvironments looks up of which environment everything is that the run may act on:
-// what is declared says so, and so does the row of anything else. Where a row does not, and
-// the run would delete it, what the other environments declare is asked for: their stacks
-// and all that is in them stay. matched are the targets, nothing = everything.
+// findEnvironments determines the environment of each node and output, from the config if it is
+// declared and from the state otherwise. If the run would delete one that has no recorded
+// environment, it calls in.LeftOut and spares everything that the excluded environments declare,
+// including the contents of their stacks. matched holds the ids that in.Targets match, if there are
+// targets.
 func (s *selection) findEnvironments(in *Input, snapshot *state.Snapshot, matched []string) error {
 	if len(s.excluded) == 0 {
 		return nil
@@ -51,7 +51,7 @@ func (s *selection) findEnvironments(in *Input, snapshot *state.Snapshot, matche
 	return nil
 }
 
-// declared notes what the config says.
+// declared notes the environments of the declared nodes and outputs.
 func (s *selection) declared(c *ir.Compilation) {
 	for i := range c.Document.Nodes {
 		n := &c.Document.Nodes[i]
@@ -62,8 +62,8 @@ func (s *selection) declared(c *ir.Compilation) {
 	}
 }
 
-// recorded notes what the rows say of nodes that are not declared, and returns those of
-// which the run would delete what no environment is recorded of.
+// recorded notes the environments of undeclared rows. It returns the ids that the run would delete
+// and that have no recorded environment.
 func (s *selection) recorded(here *ir.Declared, snapshot *state.Snapshot) (doubtful []string) {
 	note := func(key, id string, row *state.Row) {
 		if here.Keys[id] {
@@ -83,9 +83,9 @@ func (s *selection) recorded(here *ir.Declared, snapshot *state.Snapshot) (doubt
 	return doubtful
 }
 
-// committed notes of which environment the outputs are that nobody declares any more: of
-// that of what they were made from, or of all that is left in their stack. It returns the
-// others.
+// committed finds the undeclared outputs that belong to an excluded environment, judging by their
+// source nodes or else by the rows left in their stack. It returns the keys of the other undeclared
+// outputs.
 func (s *selection) committed(here *ir.Declared, snapshot *state.Snapshot) (doubtful []string) {
 	within := map[string]bool{} // stack → whether the run may act on anything in it
 	for id := range snapshot.Rows {
@@ -111,8 +111,8 @@ func (s *selection) committed(here *ir.Declared, snapshot *state.Snapshot) (doub
 	return doubtful
 }
 
-// outside reports whether a node or an output belongs to an environment that is left out.
-// What is of no environment never does.
+// outside reports whether a node or output belongs to an excluded environment. It returns false for
+// one that belongs to no environment.
 func (s *selection) outside(id string) bool {
 	if len(s.excluded) == 0 {
 		return false
@@ -128,8 +128,8 @@ func (s *selection) outside(id string) bool {
 	return slices.Contains(s.excluded, environment)
 }
 
-// recordedOf are the ids of what is recorded of some environments, old halves that are left
-// included; each of them has to have something.
+// recordedOf returns the ids of the rows and pending destroys in envs. It returns an error if one
+// of the environments has none.
 func recordedOf(envs []string, snapshot *state.Snapshot) (ids []string, err error) {
 	if len(envs) == 0 {
 		return nil, nil

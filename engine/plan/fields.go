@@ -8,30 +8,30 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// FieldChange is how one place in the properties of a node changes (cli.md 22). What must
-// not be shown is nil on both sides.
+// FieldChange is the change at one path in a node's properties (cli.md 22). Old and New are both
+// nil if the value must not be shown.
 type FieldChange struct {
-	// Path is the field's name, then how the place is reached in its value:
-	// "statements[Sid='Read'].Action[1]", "content:3" for a line of a text.
+	// Path is the field name followed by the path into its value, such as
+	// "statements[Sid='Read'].Action[1]", or "content:3" for a line of a string.
 	Path      string
-	Old, New  any  // nil where there is nothing, and where it is not known
+	Old, New  any  // nil if absent or unknown
 	Added     bool // there is no old side
 	Removed   bool // there is no new side
-	Sensitive bool // with Unknown, it is the old side that is secret
+	Sensitive bool // if Unknown is also set, only the old side is secret
 	Unknown   bool // the new side is known only after an apply
-	Moved     bool // the same reference gives another value than at the last apply (DF-11a)
-	Reordered bool // of a list: the same items; Old and New are what identifies them
+	Moved     bool // the reference is unchanged but its value changed since the last apply (DF-11a)
+	Reordered bool // a list's order changed; Old and New hold the keys of its items
 
-	unrecorded bool // the old side is a reference, and what it gave is not known any more
+	unrecorded bool // the old side is a reference whose value at the time is unknown
 	opaque     bool // both sides are shown as digests
 }
 
-// maxFieldChanges is how many places of one node are told apart.
+// maxFieldChanges limits the field changes that are listed for one node.
 const maxFieldChanges = 1000
 
-// Fields are the places in which a change changes its node, field by field in order, those
-// of an update and a replace only as far as they differ; omitted is how many more there
-// are, a value that differs in several places counting once. An idle node has none.
+// Fields returns the field changes of c, ordered by field: all fields for a create or delete, the
+// differences for an update or replace, and none for a noop. omitted counts the changes beyond the
+// limit, where a value that differs at several paths counts once.
 func (p *Plan) Fields(c *Change) (changes []FieldChange, omitted int) {
 	return p.fieldsInto(&valueDiff{isSecret: p.isSecret}, c)
 }
@@ -48,7 +48,7 @@ func (p *Plan) fieldsInto(w *valueDiff, c *Change) (changes []FieldChange, omitt
 			w.field(field, sideOf(row.Properties[field]), side{}, isHidden(p.schemas, row.Type, field))
 		}
 	case Update, Replace:
-		values := recordedValues(p.Snapshot, nil) // what lies sealed is not shown
+		values := recordedValues(p.Snapshot, nil) // no unsealer: sealed values are not shown
 		for _, field := range c.ChangedFields {
 			w.changed(p, c, field, values)
 		}
@@ -57,8 +57,8 @@ func (p *Plan) fieldsInto(w *valueDiff, c *Change) (changes []FieldChange, omitt
 	return w.list, w.omitted
 }
 
-// PayloadWithValues is Payload with the places that each change changes: "fields", and
-// "fields_omitted" where there are more than those.
+// PayloadWithValues is like Payload, but adds "fields" to each change, and "fields_omitted" if that
+// list was truncated.
 func (p *Plan) PayloadWithValues() map[string]any {
 	payload := p.Payload()
 	changes, _ := payload["changes"].([]any)
@@ -81,7 +81,7 @@ func (f FieldChange) payload() map[string]any {
 	return map[string]any{"path": f.Path, "old": f.Old, "new": f.New, "sensitive": f.Sensitive, "unknown": f.Unknown}
 }
 
-// changed compares a field that a change names.
+// changed compares one of c.ChangedFields.
 func (w *valueDiff) changed(p *Plan, c *Change, field string, values Values) {
 	if slices.Contains(c.UpstreamMoved, field) {
 		value, hidden := p.movedValue(c, field, values)
@@ -92,15 +92,15 @@ func (w *valueDiff) changed(p *Plan, c *Change, field string, values Values) {
 	before, after := sideOf(p.oldSide(c, field, values)), sideOf(p.newSide(c, field))
 	w.field(field, before, after, isHidden(p.schemas, c.Desired.Type, field))
 	if noted == len(w.list)+w.omitted {
-		w.addWhole(field, before, after) // the same reference, to something that changes
+		w.addWhole(field, before, after) // the reference is the same, but its target changes
 	}
 }
 
-// field compares a field. A value that is not set is no side of it.
+// field compares the two sides of a field. An unset value counts as absent.
 func (w *valueDiff) field(name string, before, after side, hidden bool) {
 	switch {
 	case !before.present && !after.present:
-		w.add(FieldChange{Path: printable(name)}) // as "(forced)", which is no field
+		w.add(FieldChange{Path: printable(name)}) // such as forcedField, which is not a real field
 	case hidden || w.conceals(before, after):
 		w.add(FieldChange{Path: printable(name), Added: !before.present, Removed: !after.present, Sensitive: true})
 	case w.opaque(name):
@@ -111,7 +111,7 @@ func (w *valueDiff) field(name string, before, after side, hidden bool) {
 	}
 }
 
-// addWhole notes a field as one place, without looking into its value.
+// addWhole adds one change for the entire field, without descending into its value.
 func (w *valueDiff) addWhole(name string, before, after side) {
 	before.value, after.value = w.masked(name, before.value), w.masked(name, after.value)
 	f := w.change(printable(name), before, after)
@@ -119,14 +119,14 @@ func (w *valueDiff) addWhole(name string, before, after side) {
 	w.add(f)
 }
 
-// sideOf is absent for a value that is not set.
+// sideOf returns v as a side, which is absent if v is nil.
 func sideOf(v any) side { return side{value: v, present: v != nil} }
 
-// newSide is what the config declares.
+// newSide returns the declared value of a field.
 func (p *Plan) newSide(c *Change, field string) any { return c.Desired.Properties[field] }
 
-// oldSide is what a field was at the last write. Of a reference that is the recorded
-// value, as long as its digest proves that it still is.
+// oldSide returns the value of a field at the last apply. References are resolved only if the
+// recorded digest proves that their value is still the same.
 func (p *Plan) oldSide(c *Change, field string, values Values) any {
 	row := c.recordedRow()
 	old := row.Properties[field]
@@ -140,19 +140,19 @@ func (p *Plan) oldSide(c *Change, field string, values Values) any {
 	return old
 }
 
-// movedValue is what a reference gives now that its upstream stays as it is, unless that
-// is a secret.
+// movedValue returns the current value of a reference whose upstream does not change in this run.
+// hidden is true if the value is secret.
 func (p *Plan) movedValue(c *Change, field string, values Values) (value any, hidden bool) {
 	value = p.newSide(c, field)
 	if isHidden(p.schemas, c.Desired.Type, field) || p.isSecret(value) {
 		return nil, true
 	}
 	resolved, err := values.Resolve(value)
-	return resolved, err != nil // what lies sealed does not resolve here
+	return resolved, err != nil // sealed values do not resolve here
 }
 
-// recordedRow is the recorded side of a change that has one: the old half, where an
-// interrupted replace left it.
+// recordedRow returns the recorded side of the change: the old half of an interrupted replace if
+// there is one, and Prior otherwise.
 func (c *Change) recordedRow() *state.Row {
 	if c.PendingDestroy != nil {
 		return c.PendingDestroy.Row
@@ -160,8 +160,8 @@ func (c *Change) recordedRow() *state.Row {
 	return c.Prior
 }
 
-// isHidden reports whether the values of a field are never shown, literals included. What
-// a type that is not known takes for a secret nobody can tell.
+// isHidden reports whether a field's values, even literals, are never shown. All fields of an
+// unknown type are hidden, since any of them could be sensitive.
 func isHidden(schemas *model.Schemas, resourceType, field string) bool {
 	schema := schemaOf(schemas, resourceType)
 	return schema == nil || isSensitive(schema, field)

@@ -11,11 +11,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// withIgnoredFields is a declared node as long as its object stays: a field whose changes are ignored is
-// what the row records of it, whatever the config says by now (DF-28). A provider that was
-// handed the config's value would act on it, and what the row records would be nobody's. It
-// is the node itself where that makes no difference; a field that was never recorded has
-// the config's value.
+// withIgnoredFields returns n with its ignore_changes fields set to their recorded values, for a
+// node that is not replaced (DF-28). Given the configured value, a provider would apply it and the
+// row would be wrong. A field that was never recorded keeps the configured value. If no field
+// differs, n itself is returned.
 func withIgnoredFields(n *ir.Node, row *state.Row) *ir.Node {
 	if row == nil {
 		return n
@@ -44,15 +43,16 @@ func withIgnoredFields(n *ir.Node, row *state.Row) *ir.Node {
 	return out
 }
 
-// Collapsed is the change of a conditional replace whose object stays after all.
+// Collapsed returns the change to use when a conditional replace proves unnecessary: its ignored
+// fields have their recorded values.
 func (c *Change) Collapsed() *Change {
 	out := *c
 	out.Desired = withIgnoredFields(c.Desired, c.Prior)
 	return &out
 }
 
-// requireIgnoredRefs fails a plan in which an update would send what nobody can tell any more: an
-// ignored field that was recorded with a reference to what is gone.
+// requireIgnoredRefs returns an error if an update needs an ignored field whose recorded value
+// refers to a node that no longer exists.
 func requireIgnoredRefs(changes []Change, g *graph.Graph, snapshot *state.Snapshot) error {
 	for i := range changes {
 		c := &changes[i]
@@ -76,9 +76,8 @@ func requireIgnoredRefs(changes []Change, g *graph.Graph, snapshot *state.Snapsh
 	return nil
 }
 
-// ignoredFields are the fields of an update that it leaves as they are recorded although
-// they have something to do with it: the config says something else by now, or they read
-// what changes. Sorted.
+// ignoredFields returns the sorted ignore_changes fields that an update would otherwise change:
+// those edited in the config and those that read a changing node.
 func (p *Plan) ignoredFields(c *Change) []string {
 	if c.Action != Update || p.Compilation == nil {
 		return nil
@@ -103,13 +102,13 @@ func (p *Plan) ignoredFields(c *Change) []string {
 	return slices.Compact(fields)
 }
 
-// acts reports whether the plan does something to a node.
+// acts reports whether the plan has an actionable change for id.
 func (p *Plan) acts(id string) bool {
 	c := p.change(id)
 	return c != nil && c.Actionable()
 }
 
-// change is the verdict on a node; nil without one.
+// change returns the change for id, or nil.
 func (p *Plan) change(id string) *Change {
 	i, found := slices.BinarySearchFunc(p.Changes, id, func(c Change, id string) int { return strings.Compare(c.NodeID, id) })
 	if !found {

@@ -8,7 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Payload is the plan's JSON without schema_version, ok and state (PL-17, cli.md 8).
+// Payload returns the plan's JSON form, without schema_version, ok and state (PL-17, cli.md 8).
 func (p *Plan) Payload() map[string]any {
 	changes := make([]any, len(p.Changes))
 	for i := range p.Changes {
@@ -19,7 +19,7 @@ func (p *Plan) Payload() map[string]any {
 	return payload
 }
 
-// Overview is Payload without "changes", with inputs and outputs as far as d discloses them.
+// Overview is like Payload without "changes". It withholds inputs and outputs according to d.
 func (p *Plan) Overview(d Disclosure) map[string]any {
 	value := func(v any) any {
 		if d.withholds() {
@@ -66,7 +66,7 @@ func (p *Plan) Overview(d Disclosure) map[string]any {
 	return payload
 }
 
-// Payload is the change as an item of "changes". It holds no value.
+// Payload returns the change as an item of "changes". It contains no field values.
 func (c *Change) Payload() map[string]any {
 	lifecycle := map[string]any{}
 	if recorded, declared, differ := c.guardFlip(); differ {
@@ -84,8 +84,8 @@ func (c *Change) Payload() map[string]any {
 	}
 }
 
-// guardFlip compares the recorded guard with the declared one, of changes that carry
-// both sides and are not a create (PL-3).
+// guardFlip compares the recorded and the declared prevent_destroy flag. All results are false for
+// a create, or if a side is missing (PL-3).
 func (c *Change) guardFlip() (recorded, declared, differ bool) {
 	if c.Prior == nil || c.Desired == nil || c.Action == Create {
 		return false, false, false
@@ -94,7 +94,7 @@ func (c *Change) guardFlip() (recorded, declared, differ bool) {
 	return recorded, declared, recorded != declared
 }
 
-// published is an output's value, null when it holds a reference or a secret handle.
+// published returns v, or nil if v contains a reference or a secret handle.
 func published(v any) any {
 	if model.HoldsSecret(v) || len(model.References(v)) > 0 {
 		return nil
@@ -113,9 +113,8 @@ func texts(items []string) []any {
 // bodyFormat is the version of the stored body's layout.
 const bodyFormat = 1
 
-// Body is what a plan record stores, canonical: the payload to show, the text as it was
-// shown, and the parts of the changeset digest, so that a reader can name what an
-// approval covers and compute its digest again.
+// Body returns the canonical JSON that a plan record stores: the payload, the rendered text and the
+// changeset. From it a reader can see what an approval covers and recompute the digest.
 func (p *Plan) Body() ([]byte, error) {
 	changeset, err := p.changeset()
 	if err != nil {

@@ -8,9 +8,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// findLeaks notes for every change what an interrupted create may have left that nothing
-// will find again: the run goes on without it, so that its node has to be named to a person,
-// and before the run, which may die as well (EX-26).
+// findLeaks fills p.Leaks with the nodes whose interrupted create may have left an object that
+// cannot be found again. The run proceeds without that object, so the user must be warned. The
+// warning is part of the plan because the run may crash too (EX-26).
 func (p *Plan) findLeaks(s Secrets) {
 	var values *Values
 	for i := range p.Changes {
@@ -36,7 +36,7 @@ func (p *Plan) findLeaks(s Secrets) {
 	}
 }
 
-// halves are the recorded halves that a change is about.
+// halves returns the row and the old half of a change, if they exist.
 func (p *Plan) halves(c *Change) []*state.Row {
 	halves := []*state.Row{c.Prior, p.Snapshot.Rows[c.NodeID]}
 	if c.PendingDestroy != nil {
@@ -47,14 +47,14 @@ func (p *Plan) halves(c *Change) []*state.Row {
 	return slices.DeleteFunc(halves, func(row *state.Row) bool { return row == nil })
 }
 
-// inFlight reports whether a create of the row may have been called without an answer that
-// is recorded. A row that a delete marked has no hash; if what it stands for was known, it
-// has its outputs.
+// inFlight reports whether a create may have been called for the row without its result being
+// recorded. A row marked for deletion is also unconfirmed, but has no hash and, if its object was
+// known, has outputs.
 func inFlight(row *state.Row) bool {
 	return row.Status != state.StatusCreated && row.Kind != model.KindData && (row.InputHash != "" || len(row.Outputs) == 0)
 }
 
-// leak is why what a create in flight made may not be found; "" if it is.
+// leak returns why the object of an interrupted create may not be found again, or "" if it can be.
 func (p *Plan) leak(row *state.Row, values Values, digests SecretDigests) string {
 	schema := schemaOf(p.schemas, row.Type)
 	if schema == nil {
@@ -77,8 +77,8 @@ func (p *Plan) leak(row *state.Row, values Values, digests SecretDigests) string
 	return ""
 }
 
-// priorValues are the values that recorded halves were made from: while the new half of a
-// replace is not confirmed, what refers to its node was made from the old one.
+// priorValues returns the values that the recorded rows were applied with. Until the new half of a
+// replace is confirmed, references to the node resolve to the old half.
 func (p *Plan) priorValues(s Secrets) Values {
 	was := *p.Snapshot
 	was.Rows = maps.Clone(was.Rows)
@@ -96,7 +96,7 @@ func (p *Plan) priorValues(s Secrets) Values {
 	return values
 }
 
-// leakWarnings tells of the leaks, in order.
+// leakWarnings returns a warning for each leak, sorted by node id.
 func (p *Plan) leakWarnings() []string {
 	var warnings []string
 	for _, id := range slices.Sorted(maps.Keys(p.Leaks)) {

@@ -2,16 +2,16 @@ package plan
 
 import "slices"
 
-// pair is an item of two lists that differs; -1 = the list has none in its place.
+// pair holds the indexes of corresponding items in two lists. An index is -1 if that list has no
+// such item.
 type pair struct{ old, now int }
 
-// maxAligned bounds the tables, all those of one node together, in which longest common
-// subsequences are looked for. Lists beyond it are compared place by place, behind what
-// they have in common at both ends.
+// maxAligned limits the total number of cells in the longest-common-subsequence tables of one node.
+// Beyond it, lists are compared index by index after their common prefix and suffix are removed.
 const maxAligned = 1 << 20
 
-// align pairs the items of two lists that are not equal, in order: what stands between
-// items that stay is paired one by one, and what is left over came or went.
+// align returns the differing items of two lists, in order. The items between two unchanged ones
+// are paired by position; any surplus counts as added or removed.
 func (w *valueDiff) align(old, now []string) []pair {
 	start := 0
 	for start < len(old) && start < len(now) && old[start] == now[start] {
@@ -33,7 +33,7 @@ func (w *valueDiff) align(old, now []string) []pair {
 
 type alignment struct{ pairs []pair }
 
-// gap pairs what stands between two items that stay.
+// gap pairs the items between two unchanged ones.
 func (a *alignment) gap(i, endOld, k, endNow int) {
 	for i < endOld || k < endNow {
 		p := pair{-1, -1}
@@ -49,7 +49,8 @@ func (a *alignment) gap(i, endOld, k, endNow int) {
 	}
 }
 
-// commonSubsequence is a longest common subsequence, as places in both lists.
+// commonSubsequence returns the indexes of a longest common subsequence, or nil if finding it would
+// exceed maxAligned.
 func (w *valueDiff) commonSubsequence(old, now []string) []pair {
 	if len(old) == 0 || len(now) == 0 || len(old) > (maxAligned-w.aligned)/len(now) {
 		return nil

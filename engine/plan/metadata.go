@@ -9,12 +9,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Unsynced reports whether the row of an idle node records another kind, order, replace
-// mode or environment than the config declares, or in plain
-// what is to be sealed (SC-9). No provider has to know and no plan shows it,
-// but later runs go by the row: a destroy takes its order from there. So whatever run
-// comes next writes it, silently (PL-3). A state-only change rewrites these columns
-// with its own.
+// Unsynced reports whether the row of an unchanged node needs rewriting: its kind, depends_on,
+// replace mode or environment differs from the config, or it exposes a secret (SC-9).
+//
+// This needs no provider call and is not shown in plans, but later runs rely on the row; a destroy
+// takes its order from it. The next run therefore updates it silently (PL-3). Unsynced is false for
+// a state-only change, which rewrites these columns anyway.
 func (c *Change) Unsynced() bool {
 	if c.Action != Noop || c.StateOnly || c.Desired == nil || c.Prior == nil {
 		return false
@@ -24,8 +24,7 @@ func (c *Change) Unsynced() bool {
 		!slices.Equal(slices.Sorted(slices.Values(c.Prior.DependsOn)), RecordedOrder(c.Desired))
 }
 
-// environmentOf is the environment that a node counts for: the one that is recorded of it,
-// else the one that its stack is called like (GR-25).
+// environmentOf returns environment or, if that is empty, the name of the node's stack (GR-25).
 func environmentOf(environment, id string) string {
 	if environment == "" {
 		return model.StackOf(id)
@@ -33,13 +32,13 @@ func environmentOf(environment, id string) string {
 	return environment
 }
 
-// Unsynced reports whether any idle node's row is to be brought in line, or names shift.
+// Unsynced reports whether any change is Unsynced, or a chain of renames must be recorded.
 func (p *Plan) Unsynced() bool {
 	return p.Moves.shifts() || slices.ContainsFunc(p.Changes, func(c Change) bool { return c.Unsynced() })
 }
 
-// RecordedOrder is what a row keeps of depends_on: the declared edges, sorted, those that
-// are references too included.
+// RecordedOrder returns the depends_on list that a row stores: the declared edges, sorted,
+// including those that are also references.
 func RecordedOrder(n *ir.Node) []string {
 	order := slices.Clone(n.DependsOn)
 	if order == nil {
@@ -49,9 +48,9 @@ func RecordedOrder(n *ir.Node) []string {
 	return slices.Compact(order)
 }
 
-// findUnsealed marks the idle nodes whose rows tell of a secret in plain: an output that is
-// derived from one, or a digest of what is one that anybody can compute. Releases that took
-// only what a type declares for a secret wrote them so.
+// findUnsealed sets Unsealed on the unchanged nodes whose rows expose a secret, as an unencrypted
+// derived output or as an unsalted digest. Older releases wrote such rows because they protected
+// only fields declared sensitive.
 func (p *Plan) findUnsealed() {
 	if !p.seals {
 		return
@@ -84,7 +83,7 @@ func (p *Plan) exposesSecret(c *Change) bool {
 	return false
 }
 
-// guessable reports whether a digest that anybody can compute is of a secret.
+// guessable reports whether digest is an unsalted digest of a secret.
 func (p *Plan) guessable(c *Change, field, digest string) bool {
 	return strings.HasPrefix(digest, plainPrefix) && p.isSecret(c.Prior.Properties[field])
 }
@@ -95,8 +94,9 @@ func (p *Plan) ofSensitiveOutput(name string) bool {
 	return ok && p.Snapshot.Outputs[key].Sensitive
 }
 
-// SaltDigests are the digests of an idle row with a key in those that are of secrets. What moved
-// since loses its digest: no plan acts on it, and none is to be made of the present value.
+// SaltDigests returns the digests of an unchanged row, with unsalted digests of secrets replaced by
+// salted ones and those of sensitive stack outputs removed. A digest that no longer matches is
+// dropped: the plan does not act on it, and the current value was never applied.
 func (p *Plan) SaltDigests(c *Change, values Values, salt func(text, scope string) (string, error)) (refs, secrets map[string]string, err error) {
 	values = markStackOutputs(values)
 	values.Secret = nil

@@ -10,23 +10,25 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Move is the change of a recorded node's id: what an alias does, without a config.
+// Move changes the id of a recorded node, as an alias does, but needs no config.
 type Move struct {
-	// Batch records the move in one write. The caller stamps the rows.
+	// Batch records the move in one write. The caller sets the epoch and time of the rows.
 	Batch state.Batch
 	// Dependents are the other nodes whose rows change, sorted.
 	Dependents []string
-	// Stale are the dependents whose hash could not be renewed, mostly because they were out of
-	// date already; sorted. The next plan does not take them for unchanged.
+	// Stale lists, sorted, the dependents whose hash could not be recomputed, usually because they
+	// were already out of date. The next plan treats them as changed.
 	Stale []string
-	// LeftEnvironment is the environment that the node had, if it has none in its new stack yet.
+	// LeftEnvironment is the node's former environment, set if the node has none in its new stack.
 	LeftEnvironment string
 }
 
-// NewMove works out the move of a node, with the old half of its unfinished replace. Sealed values
-// are bound to the row's uid and need no change. It is a user's StateError if from is not recorded
-// or to is malformed, of another type or taken, and a SecretsError if a secret whose digest may
-// depend on the id does not resolve.
+// NewMove computes the move of a node and of its pending destroy, if any. Sealed values are bound
+// to the row's uid and need no change.
+//
+// It returns a StateError of class user if from is not recorded, or if to is malformed, taken or of
+// another type. It returns a SecretsError if a secret whose digest may depend on the id does not
+// resolve.
 func NewMove(snapshot *state.Snapshot, from, to string, secrets Secrets) (*Move, error) {
 	if err := checkMove(snapshot, from, to); err != nil {
 		return nil, err
@@ -93,7 +95,7 @@ func boundToID(s *state.Snapshot, id string) bool {
 	return slices.ContainsFunc(halvesOf(s, id), func(row *state.Row) bool { return row.Account != "" && row.Unconfirmed() })
 }
 
-// halvesOf are the row of a node and its old half, as far as they are recorded.
+// halvesOf returns the row and the old half of a node, if they exist.
 func halvesOf(s *state.Snapshot, id string) (rows []*state.Row) {
 	if row := s.Rows[id]; row != nil {
 		rows = append(rows, row)
@@ -116,8 +118,9 @@ func dependsOn(s *state.Snapshot, id, upstream string, seen map[string]bool) boo
 	})
 }
 
-// stackEnvironment is the environment that all rows of a stack record, else "". A wrong one would
-// let a run of that environment delete the node; without one the run asks the config (GR-25).
+// stackEnvironment returns the environment that all rows of a stack share, or "". A wrong guess
+// would let a run of that environment delete the node, whereas "" makes the run consult the config
+// (GR-25).
 func stackEnvironment(s *state.Snapshot, stack string) string {
 	var found []string
 	for id, row := range s.Rows {

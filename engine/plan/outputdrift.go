@@ -6,9 +6,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 )
 
-// outputDrift warns of rows whose refreshed outputs are not what their inputs give. Such a
-// resource was changed elsewhere, and no diff sees it: its inputs are as they were declared, and
-// a refresh records what it finds (RF-9).
+// outputDrift returns warnings for rows whose refreshed outputs differ from those that their inputs
+// imply. Such a resource was changed out of band. The diff cannot see that, because the inputs
+// still match the config and the refresh recorded the live outputs (RF-9).
 func (p *Plan) outputDrift(s Secrets) []string {
 	var warnings []string
 	var values *Values

@@ -53,10 +53,10 @@ func outputChanges(p *Plan, chosen *selection) OutputChanges {
 	return out
 }
 
-// retired lists the committed outputs of this run's stacks that nothing declares any more:
-// of the stacks that the config speaks of, environments that are left out excepted, and of
-// those that the run leaves without a row, save what the config itself reads of them. A destroy of some nodes also takes what was
-// made from them; what another config committed stays as long as its rows do (EX-21).
+// retired returns the committed outputs to remove (EX-21). An undeclared output outside the
+// excluded environments is removed if the config declares its stack, if the run leaves its stack
+// without rows and the config does not read it, or if a destroy deletes one of its source nodes.
+// The outputs of another config therefore stay as long as its rows do.
 func (p *Plan) retired(chosen *selection, declared, stacks map[string]bool) []string {
 	if len(p.Snapshot.Outputs) == 0 {
 		return nil
@@ -84,18 +84,19 @@ func (p *Plan) retired(chosen *selection, declared, stacks map[string]bool) []st
 	return retired
 }
 
-// committedPlain reports whether a secret was committed as none, as by a release that took
-// only what a type declares for one.
+// committedPlain reports whether a secret output was committed as non-sensitive. Older releases did
+// that for values that only derive from a secret.
 func (p *Plan) committedPlain(o ir.Output) bool {
 	committed, ok := p.Snapshot.Outputs[o.Key]
 	return ok && !committed.Sensitive && p.isSecret(o.Value)
 }
 
-// outputMoves reports whether the value differs from the committed one or is not known
-// before the run. One that nothing in this run makes resolvable, which is not known then
-// either, keeps what is committed (EX-19); what is committed is compared unsealed (EX-22),
-// and what a secret handle names by its value, so that one that rotated moves. A secret that
-// does not resolve says nothing of what is committed, and keeps nothing from being so (PL-4).
+// outputMoves reports whether an output must be committed, because its value differs or depends on
+// a node that the run changes, and whether the value is known now. Committed values are unsealed
+// (EX-22) and secrets resolved before the comparison, so a rotation counts as a change.
+//
+// An output that cannot be resolved keeps its committed value (EX-19). If it contains a secret and
+// was never committed, it still counts as a change (PL-4).
 func outputMoves(o ir.Output, busy map[string]bool, values Values) (moves, known bool) {
 	if slices.ContainsFunc(model.References(o.Value), func(r model.Reference) bool { return busy[r.NodeID] }) {
 		return true, false
@@ -108,7 +109,7 @@ func outputMoves(o ir.Output, busy map[string]bool, values Values) (moves, known
 	return !ok || !ir.Equal(committed, value), true
 }
 
-// readOutputs are the keys of the committed outputs that the config reads.
+// readOutputs returns the keys of the committed outputs that the config reads.
 func (p *Plan) readOutputs() map[string]bool {
 	read := map[string]bool{}
 	if p.Compilation == nil {

@@ -26,17 +26,16 @@ const (
 	OnFailureRollback = "rollback"
 )
 
-// Change is the verdict on one node (DF-2).
+// Change is the planned action for one node (DF-2).
 type Change struct {
 	NodeID      string
 	Action      Action
 	Desired     *ir.Node   // nil: not declared
 	DesiredHash string     // Merkle hash; "" without Desired
 	Prior       *state.Row // nil: not recorded
-	// PendingDestroy is the old half that an interrupted replace left to delete
-	// (EX-13): with Action Replace it is the prior of a replace to finish (Prior is the
-	// write-ahead row then, nil if that is gone), with Action Delete it is all that
-	// the change is about and NodeID ends in PendingSuffix.
+	// PendingDestroy is the old half that an interrupted replace has yet to delete (EX-13). If
+	// Action is Replace, the change resumes that replace, and Prior is its write-ahead row or nil.
+	// If Action is Delete, the change deletes only the old half, and NodeID ends in PendingSuffix.
 	PendingDestroy *state.PendingDestroy
 
 	ChangedFields       []string // sorted
@@ -44,7 +43,7 @@ type Change struct {
 	Conditional         bool     // the replace may turn out unnecessary (DF-20)
 	CreateBeforeDestroy bool
 	StateOnly           bool // a noop whose row is rewritten (PL-3)
-	Unsealed            bool // a noop whose row tells of a secret in plain, as older releases wrote it
+	Unsealed            bool // a noop whose row, written by an older release, exposes a secret
 }
 
 // PendingSuffix ends the node id under which a pending destroy is listed.
@@ -56,60 +55,60 @@ func (c *Change) Actionable() bool { return c.Action != Noop }
 // Pending reports whether an apply has anything to do for the change.
 func (c *Change) Pending() bool { return c.Actionable() || c.StateOnly }
 
-// Destructive reports whether the change takes anything away: a delete, a replace even if
-// conditional, or the removal of a guard.
+// Destructive reports whether the change is a delete, a replace (even a conditional one) or a
+// removal of prevent_destroy.
 func (c *Change) Destructive() bool {
 	return c.destroys() || c.Desired != nil && c.Prior != nil && c.Prior.PreventDestroy && !c.Desired.PreventDestroy
 }
 
-// Plan is a changeset with all that an apply, a reviewer and the digest need.
+// Plan is a changeset together with the context needed to apply, review and digest it.
 type Plan struct {
 	Changes       []Change        // every id of either side, sorted
 	Compilation   *ir.Compilation // nil for a destroy
 	Graph         *graph.Graph    // of Compilation; nil for a destroy
 	Base          *state.Snapshot // the state as it was read
-	Snapshot      *state.Snapshot // what was compared with: Base with renamed rows moved
+	Snapshot      *state.Snapshot // Base with Moves applied; the diff uses this
 	Moves         *Moves          // rows that a run moves first; nil = none
 	Targets       []string        // patterns, as given
 	Replace       []string        // patterns, as given
 	Excluded      []string        // environments that are declared and not planned, sorted
-	ReadsExcluded bool            // it rests on what those declare, which the compilation does not say
+	ReadsExcluded bool            // the plan depends on their declarations, which Compilation lacks
 	OnFailure     string
 	Outputs       OutputChanges
 	Policies      []PolicyResult
 	Violations    []Violation
 	Warnings      []string
-	Blocked       bool // a mandatory policy objects
-	// Leaks are the nodes of which an interrupted create may have left something that this
-	// run will not find, with the reason; Warnings tells of them as well (EX-26).
+	Blocked       bool // a mandatory policy is violated
+	// Leaks holds, by node id, the reason why an interrupted create may have left an object that
+	// this run will not find. Each also appears in Warnings (EX-26).
 	Leaks map[string]string
-	// OutputDrift tells, for a person to read, of rows whose refreshed outputs are not what
-	// their inputs give, and how they are repaired. It is no part of the changeset.
+	// OutputDrift holds warnings, with the remedy, about rows whose refreshed outputs disagree with
+	// their inputs. It is not part of the changeset.
 	OutputDrift []string
-	// Refused is why the plan must not be run, although it can be shown; it is the error
-	// that New returned beside it (PL-1).
+	// Refused is set if the plan may be shown but must not be run. It is the error that New
+	// returned with the plan (PL-1).
 	Refused *model.Error
-	// SecretsSkipped: no secret was looked at, so that the plan has no digest.
+	// SecretsSkipped is set if secrets were not checked. Such a plan has no digest.
 	SecretsSkipped bool
 
-	schemas      *model.Schemas // says which values are not shown
-	secrecy      *Secrecy       // says which are secret by what they are made from
+	schemas      *model.Schemas // declares the sensitive fields
+	secrecy      *Secrecy       // finds the values derived from secrets
 	plainSecrets bool           // of Input
 	seals        bool           // of Input
-	// resolve gives what secret handles name; nil = they have no provider, or were not looked at.
+	// resolve returns the value of a secret. It is nil if there is no secret provider or secrets were skipped.
 	resolve   func(model.SecretRef) (string, error)
-	evaluated bool     // Policies and Violations are a checker's
+	evaluated bool     // a PolicyChecker produced Policies and Violations
 	selected  int      // nodes that the run may act on
 	unsealer  Unsealer // of Input
 }
 
-// OutputChanges is what the commit at the end of a run will do to stack outputs as
-// far as planning knows (EX-20, EX-22).
+// OutputChanges holds the changes to stack outputs that a run commits at its end, as far as they
+// are known at plan time (EX-20, EX-22).
 type OutputChanges struct {
 	Set     map[string]any // key → symbolic value, where it differs or is not known yet
 	Retired []string       // sorted keys
-	// Unresolved are the symbolic values that nothing in the run makes known, by key: what
-	// is committed stays (EX-19).
+	// Unresolved holds, by key, the symbolic values that the run will not be able to resolve. Their
+	// committed values stay (EX-19).
 	Unresolved map[string]any
 }
 
@@ -123,11 +122,12 @@ func (p *Plan) HasPending() bool {
 // output to record or retire. Exit codes and approvals go by it.
 func (p *Plan) HasChanges() bool { return p.HasPending() || !p.Outputs.Empty() }
 
-// Runs reports whether an apply of the plan takes the lock and writes: it has changes, or
-// rows to bring in line that no changeset lists, as after an edit of depends_on (PL-3).
+// Runs reports whether applying the plan takes the lock and writes. That is so if it has changes,
+// or row metadata to update that the changeset does not list, as after an edit of depends_on
+// (PL-3).
 func (p *Plan) Runs() bool { return p.HasChanges() || p.Unsynced() }
 
-// Destructive reports whether any change of the plan is.
+// Destructive reports whether the plan has a destructive change.
 func (p *Plan) Destructive() bool {
 	return slices.ContainsFunc(p.Changes, func(c Change) bool { return c.Destructive() })
 }

@@ -10,35 +10,35 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Input is what a plan is made from.
+// Input holds the arguments of New.
 type Input struct {
 	Compilation *ir.Compilation
 	Graph       *graph.Graph // of Compilation.Document; nil = built here
 	Snapshot    *state.Snapshot
 	Schemas     *model.Schemas
 	OnFailure   string
-	// Targets and Replace are patterns (GR-19): what the plan is narrowed to with all that
-	// it depends on, nothing = everything; and what is replaced whatever it looks like. An
-	// environment that the compilation left out is never planned.
+	// Targets and Replace are patterns (GR-19). Targets limits the plan to the matching nodes and
+	// their dependencies; empty means all nodes. Replace forces the matching nodes to be replaced.
+	// An environment that the compilation excluded is never planned.
 	Targets []string
 	Replace []string
-	// LeftOut tells what the environments declare that the compilation left out. It is asked
-	// before something is deleted of which no environment is recorded; nil = nobody knows,
-	// and the name of its stack decides (GR-25).
+	// LeftOut returns the declarations of the excluded environments. It is called before the plan
+	// deletes a row or output that has no recorded environment. If it is nil, the stack name is
+	// taken as the environment (GR-25).
 	LeftOut func() (*ir.Declared, error)
 
 	Secrets  Secrets
 	Policies PolicyChecker // nil = a config that enforces any is Unsupported
-	// PlainSecrets allows a run to record what is sensitive as plain text. Without it a
-	// plan that would is unsupported, as nothing is sealed.
+	// PlainSecrets allows a run to store sensitive values unencrypted. If neither it nor Seals is
+	// set, a plan that stores any is unsupported.
 	PlainSecrets bool
-	// Seals: a run of the plan records what is sensitive encrypted.
+	// Seals is set if a run of the plan encrypts sensitive values.
 	Seals bool
 }
 
-// New makes a plan (engine.md 3.1). The first stage that objects ends it; nothing is
-// written and no provider is called. A plan that would destroy what is protected is
-// returned beside its PreventDestroyError: it can be shown, and must not be run.
+// New computes a plan (engine.md 3.1), stopping at the first stage that fails. It writes nothing
+// and calls no provider. A plan that would destroy a protected node is returned together with a
+// PreventDestroyError: it can be shown but must not be run.
 func New(in Input) (*Plan, error) {
 	if in.Graph == nil {
 		g, err := graph.Build(in.Compilation.Document.Edges())
@@ -110,9 +110,9 @@ func newPlan(in *Input, snapshot *state.Snapshot, moves *Moves, chosen *selectio
 	return p
 }
 
-// diffAndCheck is the pipeline from the diff on, in the order of engine.md 3.1. The guard is
-// asked before the audit, since what it refuses needs no secret, and again after what
-// the audit brought about (PL-5a).
+// diffAndCheck runs the stages from the diff onwards, in the order of engine.md 3.1. It checks
+// prevent_destroy before it looks for rotations, since that refusal needs no secret, and again if
+// rotations added changes (PL-5a).
 func (p *Plan) diffAndCheck(in *Input, d *differ, chosen *selection) error {
 	p.Changes = d.result()
 	chosen.restrict(p.Changes)
@@ -151,7 +151,7 @@ func (p *Plan) diffAndCheck(in *Input, d *differ, chosen *selection) error {
 	return p.evaluate(in.Policies)
 }
 
-// checkGuards asks the guards, and notes a refusal.
+// checkGuards checks prevent_destroy and stores a refusal in p.Refused.
 func (p *Plan) checkGuards() (warnings []string, err error) {
 	warnings, err = guard(p.Changes)
 	if err != nil {
@@ -160,20 +160,20 @@ func (p *Plan) checkGuards() (warnings []string, err error) {
 	return warnings, err
 }
 
-// DestroyInput is what a destroy is planned from.
+// DestroyInput holds the arguments of Destroy.
 type DestroyInput struct {
 	Snapshot *state.Snapshot
 	Schemas  *model.Schemas
 	// Targets (patterns) and Envs (names) select recorded nodes, together with everything that
 	// was recorded to depend on them (GR-26). Without either, every node is selected.
 	Targets, Envs []string
-	// Secrets tell which unconfirmed resources a run can still find; without them the plan
-	// warns of more.
+	// Secrets is used to decide whether a run can still locate unconfirmed resources. Without it
+	// the plan may warn of more leaks.
 	Secrets Secrets
 }
 
-// Destroy plans the deletion of recorded nodes, from state alone (RF-17). Only the guards
-// of the rows hold it back; a refused plan is returned beside its error, as by New.
+// Destroy plans the deletion of recorded nodes from the state alone (RF-17). Only prevent_destroy
+// on the rows can refuse it. As with New, a refused plan is returned together with its error.
 func Destroy(in DestroyInput) (*Plan, error) {
 	snapshot, schemas := in.Snapshot, in.Schemas
 	chosen, err := destroySelection(in.Targets, in.Envs, snapshot)
@@ -182,7 +182,7 @@ func Destroy(in DestroyInput) (*Plan, error) {
 	}
 	targets := slices.Clone(in.Targets)
 	for _, env := range in.Envs {
-		targets = append(targets, "--env "+env) // no id and no pattern of one
+		targets = append(targets, "--env "+env) // cannot be mistaken for an id or a pattern
 	}
 	p := &Plan{Base: snapshot, Snapshot: snapshot, OnFailure: OnFailureHalt, Targets: targets, schemas: schemas, secrecy: NewSecrecy(schemas, nil, snapshot)}
 	if p.Changes, err = Diff(DiffInput{Snapshot: snapshot, Schemas: schemas}); err != nil {

@@ -12,7 +12,7 @@ const (
 	LevelAdvisory  = "advisory"
 )
 
-// Violation is a policy's objection.
+// Violation is a failed policy check.
 type Violation struct {
 	Policy  string `json:"policy"`
 	Level   string `json:"level"`
@@ -20,25 +20,25 @@ type Violation struct {
 	Message string `json:"message"`
 }
 
-// PolicyChecker judges what a plan would do (PL-12). It is asked once, after everything
-// else: changes are the actionable ones by node id, bindings those of the config in
-// declaration order. An unknown policy and a parameter that it does not take are errors.
+// PolicyChecker evaluates policies against a plan (PL-12). Check is called once, as the last stage,
+// with the actionable changes sorted by node id and the config's bindings in declaration order. It
+// returns an error for an unknown policy or parameter.
 type PolicyChecker interface {
 	Check(changes []*Change, bindings []ir.PolicyBinding) (PolicyVerdict, error)
 }
 
-// PolicyVerdict is how the policies judged a plan.
+// PolicyVerdict is the result of evaluating the policies.
 type PolicyVerdict struct {
 	Violations []Violation // by change, then by binding
-	// Results name every policy that was asked, in order. They enter the changeset
-	// digest, so that an approval covers what was demanded.
+	// Results lists every evaluated policy, in order. It is part of the changeset digest, so that
+	// an approval covers the policies in force.
 	Results []PolicyResult
 }
 
 // PolicyResult is one policy's part in the changeset digest.
 type PolicyResult struct {
 	Name   string
-	Digest string // of all that the policy demands: level, types, parameters, rules
+	Digest string // of the policy's level, types, parameters and rules
 	Result string // PolicyPassed or PolicyViolated
 }
 
@@ -48,13 +48,13 @@ const (
 	PolicyViolated = "violated"
 )
 
-// Objections are the violations of mandatory policies, in the order of Violations. A plan
+// Objections returns the violations of mandatory policies, in the order of Violations. A plan
 // that has any is Blocked (PL-13).
 func (p *Plan) Objections() []Violation {
 	return slices.DeleteFunc(slices.Clone(p.Violations), func(v Violation) bool { return v.Level != LevelMandatory })
 }
 
-// evaluate asks the policies.
+// evaluate runs checker and stores its verdict in the plan.
 func (p *Plan) evaluate(checker PolicyChecker) error {
 	bindings := p.Compilation.Policies
 	if checker == nil {
@@ -76,7 +76,7 @@ func (p *Plan) evaluate(checker PolicyChecker) error {
 	return nil
 }
 
-// policyEntries name each policy, what it demands and how it judged.
+// policyEntries returns the name, digest and result of each policy, for the changeset.
 func (p *Plan) policyEntries(c *ir.Compilation) ([]any, error) {
 	results := p.Policies
 	if !p.evaluated {
@@ -92,7 +92,7 @@ func (p *Plan) policyEntries(c *ir.Compilation) ([]any, error) {
 	return entries, nil
 }
 
-// bindingResults stand for the config's bindings where nobody evaluated them.
+// bindingResults derives results from the config's bindings, for a plan made without a PolicyChecker.
 func (p *Plan) bindingResults(bindings []ir.PolicyBinding) ([]PolicyResult, error) {
 	results := make([]PolicyResult, len(bindings))
 	for i, binding := range bindings {

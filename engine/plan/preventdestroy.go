@@ -7,8 +7,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Protected reports whether prevent_destroy holds for the change: the config's flag
-// for what it declares, the row's for anything else (PL-2).
+// Protected reports whether prevent_destroy applies to the change. The flag comes from the config
+// if the node is declared, and from the row otherwise (PL-2).
 func (c *Change) Protected() bool {
 	switch {
 	case c.Desired != nil:
@@ -20,9 +20,9 @@ func (c *Change) Protected() bool {
 	}
 }
 
-// guard fails a plan that would destroy what is protected (PL-1). A conditional replace
-// behind upstreams that keep their identity may turn out unnecessary: it passes with a
-// warning and is judged at apply.
+// guard returns an error if the changes would destroy a protected node (PL-1). A conditional
+// replace whose upstreams keep their identity may prove unnecessary, so it only gets a warning and
+// is checked at apply time.
 func guard(changes []Change) (warnings []string, err error) {
 	remade := map[string]bool{}
 	for i := range changes {
@@ -54,8 +54,7 @@ func guard(changes []Change) (warnings []string, err error) {
 	return warnings, nil
 }
 
-// destroys reports whether the change takes a resource away. The clean-up of a replace
-// that already happened does not.
+// destroys reports whether the change is a delete or a replace.
 func (c *Change) destroys() bool { return c.Action == Delete || c.Action == Replace }
 
 func (c *Change) readsFrom(nodes map[string]bool) bool {

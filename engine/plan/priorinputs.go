@@ -7,10 +7,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// RecordedInputs are the inputs that a recorded half was made with, as far as values still
-// give them. What a reference gave then is known only while its digest says that it gives
-// the same now: the upstream may have moved on since, in a run that did not reach the half,
-// and a value that merely looks right would name another object.
+// RecordedInputs reconstructs the inputs that row was applied with. It omits fields that no longer
+// resolve or no longer match their recorded digest. An upstream may have changed in a run that did
+// not reach this row, and its new value could identify a different object.
 func RecordedInputs(row *state.Row, values Values, digests SecretDigests) map[string]any {
 	inputs := values.Lenient(row.Properties)
 	bare := markStackOutputs(values)
@@ -23,8 +22,8 @@ func RecordedInputs(row *state.Row, values Values, digests SecretDigests) map[st
 	return inputs
 }
 
-// matchesDigest reports whether a property resolves to what its digest is of. A digest of another
-// form, or one that nobody can compare, says nothing against it.
+// matchesDigest reports whether property resolves to the value that digest was computed from. It
+// returns true if the digest has an unknown form, or is salted and there is no key.
 func matchesDigest(values Values, property any, field, digest string, digests SecretDigests) bool {
 	if strings.HasPrefix(digest, plainPrefix) {
 		now, ok := digestOf(property, values)
@@ -38,22 +37,22 @@ func matchesDigest(values Values, property any, field, digest string, digests Se
 	return true
 }
 
-// SameField compares a field of a recorded half with what the next row of its node is made
-// with. Where the half records a digest, that decides; else what its property gives, which
-// is not known if it does not resolve.
+// SameField reports whether a field has the same value in a recorded row and in the node's next
+// row, whose resolved inputs are was and inputs. It uses the recorded digest if there is one, and
+// the value in was otherwise. known is false if the old value can be neither resolved nor compared.
 func SameField(recorded, next *state.Row, field string, was, inputs map[string]any, digests SecretDigests) (same, known bool) {
 	if digest, then := recorded.RefDigests[field]; then {
 		return sameDigest(digest, next.RefDigests[field], field, inputs, digests)
 	}
 	have, known := was[field]
 	if _, declared := recorded.Properties[field]; !declared {
-		known = true // absent then, as a field of a later release
+		known = true // the field was absent, for example because a later release added it
 	}
 	return known && ir.Equal(have, inputs[field]), known
 }
 
-// sameDigest compares a recorded digest with that of the next row. They may be of different
-// forms, or of different keys: what everybody could know then may be made from a secret now.
+// sameDigest compares a recorded digest with that of the next row. They may use different keys or
+// forms, since a value that was public may now derive from a secret.
 func sameDigest(recorded, next, field string, inputs map[string]any, digests SecretDigests) (same, known bool) {
 	salted, isSalted := strings.CutPrefix(recorded, saltedPrefix)
 	isPlain := strings.HasPrefix(recorded, plainPrefix)

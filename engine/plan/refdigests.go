@@ -22,14 +22,15 @@ const (
 	refScope        = "$ref:" // scope of a salted digest, before the field's name
 )
 
-// Values is what references are looked up in.
+// Values supplies the values of references.
 type Values = resolve.Values
 
-// RefDigests are the digests of what the fields of a node that hold a reference or a
-// combinator resolve to, as its row records them (ST-21, DF-11a). Nothing is recorded of a
-// field that does not resolve. That of one that is sensitive or reads a sensitive output, or
-// one that covert says so of, is salted, since a plain digest of a secret could be guessed;
-// without a salt nothing is recorded of it. covert may be nil.
+// RefDigests returns the digests that a row records for the resolved values of n's fields that
+// contain a reference or a combinator (ST-21, DF-11a). Fields that do not resolve are omitted.
+//
+// An unsalted digest would allow guessing a secret, so the digest is salted if the field is
+// sensitive, reads a sensitive output, or reads an output for which isSecret is true. If salt is
+// nil, such fields are omitted. isSecret may be nil.
 func RefDigests(n *ir.Node, schemas *model.Schemas, values Values, isSecret func(model.Reference) bool,
 	salt func(text, scope string) (string, error)) (map[string]string, error) {
 	digests := map[string]string{}
@@ -58,8 +59,8 @@ func RefDigests(n *ir.Node, schemas *model.Schemas, values Values, isSecret func
 	return digests, nil
 }
 
-// canonicalOf is what a salted digest is of; false for what does not resolve or has no
-// canonical form.
+// canonicalOf resolves v and returns its canonical JSON, the input of a salted digest. It returns
+// false if v does not resolve or has no canonical form.
 func canonicalOf(v any, values Values) (string, bool) {
 	resolved, err := values.Resolve(v)
 	if err != nil {
@@ -69,14 +70,15 @@ func canonicalOf(v any, values Values) (string, bool) {
 	return string(text), err == nil
 }
 
-// markStackOutputs leaves the outputs of others as markers: a digest is of what a node's
-// own upstreams give, and the audit looks after the others (DF-20, PL-10).
+// markStackOutputs makes values leave stack outputs unresolved. A reference digest covers only the
+// node's own upstreams; rotationCheck covers stack outputs (DF-20, PL-10).
 func markStackOutputs(values Values) Values {
 	values.StackOutput = func(key string) (any, bool) { return model.StackOutputMarker(key), true }
 	return values
 }
 
-// digestOf is false for what does not resolve or has no canonical form.
+// digestOf resolves v and returns its unsalted digest. It returns false if v does not resolve or
+// has no canonical form.
 func digestOf(v any, values Values) (string, bool) {
 	resolved, err := values.Resolve(v)
 	if err != nil {
@@ -108,8 +110,8 @@ func hasRefOrTransform(v any) bool {
 	return found
 }
 
-// sensitive reports whether a field, or an output that it reads, must not leave a
-// digest that anybody can compute. An unknown type is taken to be sensitive.
+// sensitive reports whether a field, or an output that it reads, is sensitive and so needs a salted
+// digest. Unknown types count as sensitive.
 func sensitive(n *ir.Node, field string, schemas *model.Schemas) bool {
 	if schema := schemaOf(schemas, n.Type); schema == nil || isSensitive(schema, field) {
 		return true
@@ -120,7 +122,7 @@ func sensitive(n *ir.Node, field string, schemas *model.Schemas) bool {
 	})
 }
 
-// schemaOf is nil for a type that is not known, as every type is without schemas.
+// schemaOf returns the schema of a type, or nil if the type is unknown or schemas is nil.
 func schemaOf(schemas *model.Schemas, name string) *model.ResourceType {
 	if schemas == nil {
 		return nil
@@ -133,16 +135,15 @@ func isSensitive(schema *model.ResourceType, field string) bool {
 	return f != nil && f.Sensitive
 }
 
-// refChanges says which fields of a node read something else than at its last write.
+// refChanges lists the fields of a node whose references may resolve differently than at its last apply.
 type refChanges struct {
 	moved      []string // sorted: the value is known to differ
 	unrecorded []string // nothing was recorded to compare with
 }
 
-// refChangesSameHash lists the fields that are known to have moved of a row whose hash is
-// the desired one: its markers are the desired ones, and what was recorded is all that
-// can have moved. A node stays as it is when `refresh --write` was the last to change
-// every output that moved (X-45).
+// refChangesSameHash returns the fields whose referenced values changed, for a row that has the
+// desired hash. Its properties match the config, so only the recorded digests need comparing. It
+// returns none if every output that those fields read was last changed by `refresh --write` (X-45).
 func (d *differ) refChangesSameHash(c *candidate) ([]string, error) {
 	var fields []string
 	refreshed := true
@@ -166,7 +167,8 @@ func (d *differ) refChangesSameHash(c *candidate) ([]string, error) {
 	return fields, nil
 }
 
-// refChangesNewHash looks at a row whose hash is not the desired one.
+// refChangesNewHash compares the referenced values of a row whose hash differs from the desired
+// one. It skips fields that were edited.
 func (d *differ) refChangesNewHash(c *candidate) (refChanges, error) {
 	var out refChanges
 	for field, value := range c.node.Properties {
@@ -190,8 +192,8 @@ func (d *differ) refChangesNewHash(c *candidate) (refChanges, error) {
 	return out, nil
 }
 
-// moved compares what a field resolves to with what was recorded. Whatever cannot be
-// resolved gives no verdict.
+// moved reports whether a field no longer matches its recorded digest. It returns false if the
+// field does not resolve.
 func (d *differ) moved(c *candidate, field, digest string) (bool, error) {
 	salted := strings.HasPrefix(digest, saltedPrefix)
 	if !salted && !strings.HasPrefix(digest, plainPrefix) {
@@ -212,7 +214,7 @@ func (d *differ) moved(c *candidate, field, digest string) (bool, error) {
 	if salted {
 		text, err := ir.CanonicalJSON(value)
 		if err != nil {
-			return false, nil //nolint:nilerr // what has no canonical form gives no verdict
+			return false, nil //nolint:nilerr // a value without a canonical form cannot be compared
 		}
 		same, err := d.in.Digests.Matches(strings.TrimPrefix(digest, saltedPrefix), string(text), refScope+field)
 		return err == nil && !same, err
@@ -220,8 +222,8 @@ func (d *differ) moved(c *candidate, field, digest string) (bool, error) {
 	return !d.digestIs(value, digest), nil
 }
 
-// resolved is a value as the recorded outputs give it. A plain reference, which most
-// are, is looked up without a copy.
+// resolved resolves v against the recorded outputs. The common case, a plain reference, is looked
+// up without copying.
 func (d *differ) resolved(v any) (any, bool) {
 	if ref, ok := model.AsReference(v); ok {
 		return d.values.Output(ref)
@@ -230,9 +232,9 @@ func (d *differ) resolved(v any) (any, bool) {
 	return resolved, err == nil
 }
 
-// digestIs reports whether a plain digest is the value's. It reuses its buffer, as it
-// runs for everything that did not change. A value without a canonical form counts as
-// unmoved: nothing is known of it.
+// digestIs reports whether digest is the unsalted digest of value. It reuses a buffer because it
+// runs for every unchanged node. A value without a canonical form cannot be compared and counts as
+// a match.
 func (d *differ) digestIs(value any, digest string) bool {
 	d.scratch = append(append(d.scratch[:0], refDigestScheme...), 0)
 	payload, err := ir.AppendCanonical(d.scratch, value)
@@ -259,9 +261,8 @@ func (d *differ) refreshedOnly(value any) bool {
 	return len(refs) > 0
 }
 
-// recordedValues are the values that a snapshot holds: outputs of confirmed rows, committed
-// stack outputs. A sealed value is readable through the unsealer alone; without one, or
-// where it does not open, there is no value.
+// recordedValues returns the values in a snapshot: the outputs of confirmed rows and the committed
+// stack outputs. A sealed value is absent if unsealer is nil or cannot decrypt it.
 func recordedValues(s *state.Snapshot, unsealer Unsealer) Values {
 	open := func(v any, owner, field string) (any, bool) {
 		if !model.HoldsSealed(v) {
@@ -295,9 +296,9 @@ func recordedValues(s *state.Snapshot, unsealer Unsealer) Values {
 	}
 }
 
-// missingKeyTracker is an Unsealer that remembers whether there was no key to open something with.
-// Under a foreign key a sealed value merely gives no verdict (PL-6); without any, nothing
-// is known of what moved, and the plan fails (X-54).
+// missingKeyTracker is an Unsealer that remembers the first error caused by a missing key. With a
+// wrong key, sealed values are only left uncompared (PL-6). With no key at all, changes cannot be
+// detected and the plan fails (X-54).
 type missingKeyTracker struct {
 	Unsealer
 	err error

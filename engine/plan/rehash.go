@@ -28,8 +28,8 @@ type rehasher struct {
 	stale    []string
 }
 
-// visit rehashes a row after its dependencies. Rows of different runs may form a cycle: it ends
-// here, and no hash in it can be reproduced.
+// visit rehashes a row after its dependencies. Rows written by different runs may form a cycle. The
+// recursion then stops at a visited row, and no hash in the cycle can be reproduced.
 func (r *rehasher) visit(id string) {
 	row := r.after.Rows[id]
 	if _, seen := r.now[id]; seen || row == nil {
@@ -85,8 +85,8 @@ func ignoredFields(row *state.Row, hashes map[string]string) (ignored []string, 
 	return nil, false
 }
 
-// rowHash is the Merkle hash of what a row records, without edges to ids that have no hash. It is
-// "", which matches no hash, if the properties have no canonical form.
+// rowHash computes the Merkle hash of a row, ignoring dependencies that have no hash. If the
+// properties have no canonical form it returns "", which matches no hash.
 func rowHash(row *state.Row, ignored []string, hashes map[string]string) string {
 	n := &ir.Node{ID: row.ID, Type: row.Type, Properties: row.Properties, IgnoreChanges: ignored}
 	for _, up := range row.Dependencies {

@@ -49,7 +49,7 @@ func (m *migration) rekey() {
 	}
 }
 
-// row is the row itself where no id in it moves.
+// row returns a copy of row with its ids renamed, or row itself if none changes.
 func (m *migration) row(row *state.Row) *state.Row {
 	id := renamed(row.ID, m.to)
 	dependencies, moved := renamedAll(row.Dependencies, m.to)
@@ -64,7 +64,7 @@ func (m *migration) row(row *state.Row) *state.Row {
 	return &next
 }
 
-// mutableRow is a row that may be changed.
+// mutableRow returns the row for id, copying it first if it is shared with the original snapshot.
 func (m *migration) mutableRow(id string) *state.Row {
 	if !m.own[id] {
 		next := *m.after.Rows[id]
@@ -73,9 +73,9 @@ func (m *migration) mutableRow(id string) *state.Row {
 	return m.after.Rows[id]
 }
 
-// redigest renews the digests of secrets that depend on an old id, so that a rename is not taken
-// for a rotation (DF-24, X-21). A digest that does not match stays, and the audit finds it. So
-// does one whose secret does not resolve: unresolved has the reason, by "{old id}.{field}".
+// redigest recomputes the secret digests that depend on an old id, so that a rename is not mistaken
+// for a rotation (DF-24, X-21). A digest that does not match is left for rotationCheck to find. So
+// is one whose secret does not resolve; unresolved holds those errors by "{old id}.{field}".
 func (m *migration) redigest(s Secrets) (unresolved map[string]error, err error) {
 	unresolved = map[string]error{}
 	for id, row := range m.after.Rows {
@@ -101,7 +101,7 @@ func (m *migration) redigest(s Secrets) (unresolved map[string]error, err error)
 	return unresolved, nil
 }
 
-// renewDigest gives row a new digest of a field if that of old matches the present secret.
+// renewDigest recomputes row's digest of a field if the digest in old matches the current secret.
 func renewDigest(old, row *state.Row, field string, s Secrets) error {
 	if s.Resolve == nil || s.Digests == nil || s.Skip {
 		return errUnresolved
@@ -119,7 +119,7 @@ func renewDigest(old, row *state.Row, field string, s Secrets) error {
 	return err
 }
 
-// batch is what differs between the two snapshots.
+// batch returns the write that turns m.before into m.after.
 func (m *migration) batch() state.Batch {
 	before := m.before
 	b := state.Batch{SetOutputs: map[string]state.Output{}}
@@ -154,7 +154,8 @@ func renamed(id string, to map[string]string) string {
 	return id
 }
 
-// renamedAll is ids itself where none of them moves; else a sorted copy.
+// renamedAll returns a sorted copy of ids with the renames applied, or ids itself and false if none
+// applies.
 func renamedAll(ids []string, to map[string]string) ([]string, bool) {
 	if !slices.ContainsFunc(ids, func(id string) bool { return to[id] != "" }) {
 		return ids, false
@@ -167,8 +168,8 @@ func renamedAll(ids []string, to map[string]string) ([]string, bool) {
 	return slices.Compact(next), true
 }
 
-// rewrite renames the targets of references in v, at any depth. It is v itself where none
-// of them moves.
+// rewrite renames the targets of the references in v, at any depth. It returns v itself and false
+// if none is renamed.
 func rewrite(v any, to map[string]string) (any, bool) {
 	if ref, ok := model.AsReference(v); ok {
 		next, moves := to[ref.NodeID]

@@ -12,9 +12,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// rotationCheck finds the idle nodes that hold a secret, or read another stack's output, which
-// is not the one they were applied with (PL-4…PL-6, PL-10). It runs once, and looks at
-// what is selected only.
+// rotationCheck finds unchanged nodes that use a secret, or another stack's output, whose value has
+// changed since they were applied (PL-4…PL-6, PL-10). It runs once, over the selected nodes only.
 type rotationCheck struct {
 	Secrets
 	outputs    map[string]state.Output
@@ -22,8 +21,8 @@ type rotationCheck struct {
 	rotated    map[string][]string // node id → sorted fields
 	matched    bool
 	mismatched int
-	// shared are the secrets that every mismatched field holds: the rotation of one of them
-	// explains all mismatches.
+	// shared lists the secrets common to all mismatched fields. A rotation of any one of them would
+	// explain every mismatch.
 	shared []model.SecretRef
 }
 
@@ -51,9 +50,8 @@ func (a *rotationCheck) run(changes []Change) error {
 	return nil
 }
 
-// rotatedFields are the fields with a secret that is not the recorded one; a field without
-// a record counts as one. An idle node does not need its secret: one that does not resolve
-// says nothing.
+// rotatedFields returns the fields whose secret does not match the recorded digest or has no
+// digest. Secrets that do not resolve are skipped, because an unchanged node does not need them.
 func (a *rotationCheck) rotatedFields(c *Change) ([]string, error) {
 	var rotated []string
 	missed := false
@@ -105,7 +103,7 @@ func (a *rotationCheck) matches(c *Change, field string, value any, recorded str
 	return a.Digests.Matches(recorded, text, secretScopes(c.Prior, field, a.former[c.NodeID])...)
 }
 
-// warnings say when the key looks wrong rather than the secrets changed (PL-6).
+// warnings returns a warning if a wrong key explains the mismatches better than a rotation does (PL-6).
 func (a *rotationCheck) warnings() []string {
 	if a.matched || a.mismatched < 2 || len(a.shared) > 0 {
 		return nil
@@ -114,13 +112,13 @@ func (a *rotationCheck) warnings() []string {
 		"every secret that was recorded reads as rotated, in %d resources: %s", a.mismatched, model.AdviceCheckKey)}
 }
 
-// outputScope begins the name under which a row keeps the digest of a stack output that it
-// was applied with, beside those of its secrets. No field bears such a name.
+// outputScope prefixes the entries of Row.SecretDigests that belong to stack outputs. No field name
+// has this prefix.
 const outputScope = model.KeyStackOutput + ":"
 
-// StackOutputDigests are the digests of the committed outputs that the fields of a node
-// read; its row keeps them among its secret digests (PL-10). Nothing is recorded of a
-// sensitive output: a plain digest of a secret could be guessed.
+// StackOutputDigests returns the digests of the committed outputs that n reads. The row stores them
+// with its secret digests (PL-10). Sensitive outputs are omitted, because an unsalted digest would
+// allow guessing them.
 func StackOutputDigests(n *ir.Node, committed map[string]state.Output) map[string]string {
 	var digests map[string]string
 	for _, key := range stackOutputs(n.Properties) {
@@ -142,8 +140,8 @@ func outputDigest(committed map[string]state.Output, key string) (string, bool) 
 	return refDigest(out.Value)
 }
 
-// movedOutputs are the fields that read a committed output whose value is not the recorded
-// one. A row without a record stays as it is.
+// movedOutputs returns the fields that read a committed output which no longer matches its recorded
+// digest. Outputs without a recorded digest are skipped.
 func (a *rotationCheck) movedOutputs(c *Change) []string {
 	moved := map[string]bool{}
 	for name, recorded := range c.Prior.SecretDigests {
@@ -168,8 +166,8 @@ func (a *rotationCheck) movedOutputs(c *Change) []string {
 	return fields
 }
 
-// rotate makes changes of the idle nodes whose secrets rotated, with all that follows for
-// what depends on them (PL-5, PL-5a).
+// rotate reclassifies the unchanged nodes whose secrets rotated. The next call of result propagates
+// the changes to their dependents (PL-5, PL-5a).
 func (d *differ) rotate(rotated map[string][]string) {
 	for id, fields := range rotated {
 		if c := d.find(id); c != nil && len(fields) > 0 {

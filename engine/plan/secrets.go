@@ -9,25 +9,25 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Secrets is what planning asks of the place where secrets are; every part of it may be
-// absent. Values that it gives stay in memory and go nowhere.
+// Secrets gives planning access to secrets and keys. Every field is optional. Resolved values are
+// kept in memory only.
 type Secrets struct {
-	// Resolve gives the value that a handle names. Its error is the provider's reason
-	// (not found, not allowed, unreachable), with a class that says whether to try again.
-	// nil: there is no provider, and a plan that a run would need one for is Unsupported.
+	// Resolve returns the value of a secret. Its error gives the provider's reason (not found,
+	// denied, unreachable), with a class that says whether to retry. If Resolve is nil, a plan that
+	// needs a secret is Unsupported.
 	Resolve func(ref model.SecretRef) (string, error)
-	// Digests are those of the install key; nil = there is none.
+	// Digests computes digests with the install key. It is nil if there is no key.
 	Digests SecretDigests
-	// Unsealer opens what the state holds sealed; nil = it is not readable.
+	// Unsealer decrypts sealed values in the state. If it is nil they are unreadable.
 	Unsealer Unsealer
-	// Skip leaves every handle unresolved and unchecked: nothing is audited or required,
-	// and the plan has no digest (cli.md 22).
+	// Skip leaves all secret handles unresolved: rotated and missing secrets go undetected, and the
+	// plan has no digest (cli.md 22).
 	Skip bool
 }
 
-// SecretDigests makes and compares the keyed digests by which a rotated secret is told
-// from an unchanged one (SC-13). An error is a SecretsError that names where the key is
-// missing or wrong; planning never makes one (PL-4).
+// SecretDigests computes and compares the keyed digests that detect a rotated secret (SC-13). Its
+// errors are SecretsErrors that say where the key is missing or wrong. Planning never creates a key
+// (PL-4).
 type SecretDigests interface {
 	Digest(text, scope string) (string, error)
 	// Matches reports whether digest is that of text under one of the scopes, with any
@@ -35,17 +35,16 @@ type SecretDigests interface {
 	Matches(digest, text string, scopes ...string) (bool, error)
 }
 
-// Unsealer opens a sealed value. owner is the uid of the row whose output field it is, or
-// the key of a committed output, field then being "". Where there is no key at all, its
-// error has fs.ErrNotExist in its chain.
+// Unsealer decrypts a sealed value. For a node output, owner is the row's uid and field the
+// output's name. For a stack output, owner is its key and field is "". If there is no key at all,
+// the error wraps fs.ErrNotExist.
 type Unsealer interface {
 	Unseal(sealed any, owner, field string) (any, error)
 }
 
-// SecretText is what the digest of a field that holds secret handles is made of: the
-// secret itself where the field is nothing but a handle, else the canonical JSON of the
-// field with every handle replaced by its secret and all other markers left as they are
-// (PL-7).
+// SecretText returns the text to digest for a field that contains secret handles (PL-7). If v is a
+// single handle, that is the secret's value. Otherwise it is the canonical JSON of v with secret
+// handles resolved and all other markers unchanged.
 func SecretText(v any, resolve func(model.SecretRef) (string, error)) (string, error) {
 	if ref, ok := model.AsSecretRef(v); ok {
 		return resolve(ref)
@@ -87,8 +86,8 @@ func revealed(v any, resolve func(model.SecretRef) (string, error)) (any, error)
 	return v, nil
 }
 
-// secretScopes are what the digest of a field may have been made under: the node's id, as
-// older releases do, and the id of its row, which survives a rename (SC-14).
+// secretScopes returns the scopes that a field's digest may have been computed under: the node id,
+// which older releases used, and the row's uid, which survives a rename (SC-14).
 func secretScopes(row *state.Row, field string, ids ...string) []string {
 	var scopes []string
 	for _, owner := range append(ids, row.ID, row.RowUID) {
@@ -99,8 +98,8 @@ func secretScopes(row *state.Row, field string, ids ...string) []string {
 	return scopes
 }
 
-// requireSecrets fails a plan in which something to be done needs a secret that does not
-// resolve (PL-8): the desired one, or that of a node which goes.
+// requireSecrets returns an error if an actionable change needs a secret that does not resolve
+// (PL-8). A delete needs the secrets in its recorded properties.
 func requireSecrets(changes []Change, s Secrets) error {
 	if s.Resolve == nil || s.Skip {
 		return nil
@@ -118,8 +117,8 @@ func requireSecrets(changes []Change, s Secrets) error {
 	return m.err()
 }
 
-// requireOutputSecrets fails a plan with something to do, one of whose outputs needs a secret
-// that does not resolve: the run would get as far as its outputs and fail there.
+// requireOutputSecrets returns an error if the plan would run and one of its outputs needs a secret
+// that does not resolve. The run would otherwise fail in its last phase.
 func (p *Plan) requireOutputSecrets() error {
 	if p.resolve == nil || p.Compilation == nil || !p.Runs() {
 		return nil
@@ -131,7 +130,7 @@ func (p *Plan) requireOutputSecrets() error {
 	return m.err()
 }
 
-// missingSecrets are the secrets that something to be done needs and that do not resolve.
+// missingSecrets collects the required secrets that do not resolve.
 type missingSecrets struct {
 	listed []string
 	class  model.Class
@@ -157,9 +156,9 @@ func (m *missingSecrets) err() error {
 		"secrets do not resolve: %s; define them, or see to it that they can be read", model.Listed(slices.Compact(m.listed), ", "))
 }
 
-// providerProperties are the properties that a provider is handed for the change: of what goes, the
-// recorded ones. The old half of a replace, which is cleaned up, does with what there is
-// (EX-17).
+// providerProperties returns the properties that the provider needs for the change: the desired
+// ones, or the recorded ones for a delete. It returns nil for the cleanup of an old half, which
+// proceeds with whichever inputs resolve (EX-17).
 func (c *Change) providerProperties() map[string]any {
 	switch {
 	case c.Desired != nil:

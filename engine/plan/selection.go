@@ -11,7 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// selection is what a run may act on (GR-22…GR-26).
+// selection is the set of nodes that a run may act on (GR-22…GR-26).
 type selection struct {
 	ids          map[string]bool // nil: everything but the excluded environments
 	excluded     []string        // environments that are declared and not selected, sorted
@@ -19,7 +19,7 @@ type selection struct {
 	environments                 // of nodes and outputs; empty unless some are excluded
 }
 
-// newSelection resolves the patterns of a plan of a config.
+// newSelection resolves in.Targets and in.Replace.
 func newSelection(in *Input, snapshot *state.Snapshot) (*selection, error) {
 	s := &selection{excluded: excludedEnvs(in.Compilation)}
 	var matched []string
@@ -49,8 +49,8 @@ func newSelection(in *Input, snapshot *state.Snapshot) (*selection, error) {
 	return s, nil
 }
 
-// destroySelection resolves the patterns of a destroy: what they match in the state, what is
-// recorded of the environments, and everything that was recorded to depend on it (GR-26).
+// destroySelection selects the rows that match targets or belong to envs, and their recorded
+// transitive dependents (GR-26).
 func destroySelection(targets, envs []string, snapshot *state.Snapshot) (*selection, error) {
 	if len(targets)+len(envs) == 0 {
 		return &selection{}, nil
@@ -81,7 +81,7 @@ func destroySelection(targets, envs []string, snapshot *state.Snapshot) (*select
 		id := frontier[len(frontier)-1]
 		frontier = frontier[:len(frontier)-1]
 		if node, old := strings.CutSuffix(id, PendingSuffix); old && snapshot.Rows[node] == nil {
-			id = node // nobody but the old half is what its dependents were made from
+			id = node // the node has no row, so its dependents depend on the old half
 		}
 		for _, next := range dependents[id] {
 			if !s.ids[next] {
@@ -93,8 +93,7 @@ func destroySelection(targets, envs []string, snapshot *state.Snapshot) (*select
 	return s, nil
 }
 
-// knownIDs are what patterns may match, sorted: what is declared, what is recorded, and
-// the old halves that are left.
+// knownIDs returns the sorted ids that patterns may match: declared nodes, rows and pending destroys.
 func knownIDs(g *graph.Graph, snapshot *state.Snapshot) []string {
 	var ids []string
 	if g != nil {
@@ -108,7 +107,7 @@ func knownIDs(g *graph.Graph, snapshot *state.Snapshot) []string {
 	return slices.Compact(ids)
 }
 
-// excludedEnvs are the environments that are declared and not selected, sorted (GR-25).
+// excludedEnvs returns the environments that are declared and not selected, sorted (GR-25).
 func excludedEnvs(c *ir.Compilation) []string {
 	var excluded []string
 	for _, env := range c.EnvsDeclared {
@@ -119,8 +118,7 @@ func excludedEnvs(c *ir.Compilation) []string {
 	return excluded
 }
 
-// has reports whether a run may act on the node. An old half that is left goes with its
-// node.
+// has reports whether a run may act on the node. Selecting a node also selects its pending destroy.
 func (s *selection) has(id string) bool {
 	if s.outside(id) {
 		return false
@@ -131,8 +129,8 @@ func (s *selection) has(id string) bool {
 // everything reports whether nothing is left out.
 func (s *selection) everything() bool { return s.ids == nil && len(s.excluded) == 0 }
 
-// restrict turns every change outside of the selection into a bare noop (DF-18). It
-// narrows the changeset and never the config: what is left out keeps its hashes.
+// restrict turns every unselected change into a bare noop (DF-18). It narrows the changeset, not
+// the config, so hashes are unaffected.
 func (s *selection) restrict(changes []Change) {
 	if !s.everything() {
 		Restrict(changes, s.has)
@@ -148,7 +146,7 @@ func Restrict(changes []Change, selected func(id string) bool) {
 	}
 }
 
-// count is how many of the changes the run may act on.
+// count returns the number of selected changes.
 func (s *selection) count(changes []Change) int {
 	n := 0
 	for i := range changes {

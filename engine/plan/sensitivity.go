@@ -9,29 +9,30 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Secrecy tells what is a secret because of what it is made from: what a type declares
-// sensitive, what a handle or a sensitive output stands in, and every output that is derived
-// from such an input, through any number of nodes. It looks at what is declared and at what
-// is recorded, and takes for a secret what is one on either side. It is safe for concurrent
-// use, and asks nobody for a value. nil knows of no secret but a handle.
+// Secrecy tracks which values derive from a secret. Sensitive fields, secret handles and sensitive
+// stack outputs are secret, and so is every output derived from a secret input, through any number
+// of nodes. A value is secret if it is so in either the config or the state.
+//
+// A Secrecy resolves no values and is safe for concurrent use. A nil Secrecy treats only secret
+// handles as secret.
 type Secrecy struct {
 	schemas  *model.Schemas
 	document *ir.Document // nil: nothing is declared
 	snapshot *state.Snapshot
 
 	once   sync.Once
-	secret map[model.Reference]bool // outputs that something reads
+	secret map[model.Reference]bool // has an entry for every referenced output
 }
 
-// NewSecrecy is the secrecy of what a document declares, which may be nil, over a snapshot.
+// NewSecrecy returns the Secrecy for a document, which may be nil, and a snapshot.
 func NewSecrecy(schemas *model.Schemas, document *ir.Document, snapshot *state.Snapshot) *Secrecy {
 	return &Secrecy{schemas: schemas, document: document, snapshot: snapshot}
 }
 
-// Secrecy is that of the plan's own sides.
+// Secrecy returns the Secrecy for the plan's config and snapshot.
 func (p *Plan) Secrecy() *Secrecy { return p.secrecy }
 
-// Value reports whether v, which a config says or a row records, is made from a secret.
+// Value reports whether a declared or recorded value derives from a secret.
 func (s *Secrecy) Value(v any) bool {
 	if s == nil {
 		return model.HoldsSecret(v)
@@ -39,7 +40,7 @@ func (s *Secrecy) Value(v any) bool {
 	return s.reads(v, s.Output)
 }
 
-// Output reports whether an output of a node is a secret; of a type that is not known, each is.
+// Output reports whether a node's output is secret. All outputs of an unknown type are.
 func (s *Secrecy) Output(ref model.Reference) bool {
 	if s == nil {
 		return false
@@ -49,8 +50,8 @@ func (s *Secrecy) Output(ref model.Reference) bool {
 	return secret || !read && s.isSecretOutput(ref, s.Value)
 }
 
-// Derived reports whether an output, or an input that comes back as one, is a secret because
-// of the properties that its node is made with. secret tells of a property.
+// Derived reports whether the named output, which may be an echoed input, derives from a sensitive
+// or secret property of its node. secret reports whether a property's value is secret.
 func Derived(schema *model.ResourceType, name string, properties map[string]any, secret func(any) bool) bool {
 	return slices.ContainsFunc(schema.Sources(name, properties), func(input string) bool {
 		v := properties[input]
@@ -58,8 +59,7 @@ func Derived(schema *model.ResourceType, name string, properties map[string]any,
 	})
 }
 
-// blank reports whether an input says nothing: a sensitive field that is left out holds no
-// secret.
+// blank reports whether v is nil or empty. An unset sensitive field holds no secret.
 func blank(v any) bool {
 	switch v := v.(type) {
 	case nil:
@@ -74,8 +74,8 @@ func blank(v any) bool {
 	return false
 }
 
-// reads reports whether v holds a handle of a secret, or of an output that is one; output tells
-// of the references in it. It stops at the first.
+// reads reports whether v contains a secret handle, a sensitive stack output or a reference for
+// which output returns true. It stops at the first match.
 func (s *Secrecy) reads(v any, output func(model.Reference) bool) bool {
 	switch v := v.(type) {
 	case []any:
@@ -102,9 +102,9 @@ func (s *Secrecy) reads(v any, output func(model.Reference) bool) bool {
 	return false
 }
 
-// propagate decides about all outputs that anything reads, from those that are secret by
-// themselves to those that are derived from them: in time linear in what is declared and
-// recorded. Both sides together may have cycles.
+// propagate fills s.secret for all referenced outputs, working from the inherently secret ones to
+// those derived from them. It takes time linear in the size of config and state, and tolerates the
+// cycles that the two can form together.
 func (s *Secrecy) propagate() {
 	s.secret = map[model.Reference]bool{}
 	if s.schemas == nil {
@@ -146,7 +146,7 @@ func (s *Secrecy) propagate() {
 	}
 }
 
-// eachReference gives the references in v, in no order.
+// eachReference calls give for each reference in v, in no particular order.
 func eachReference(v any, give func(model.Reference)) {
 	switch v := v.(type) {
 	case []any:
@@ -164,7 +164,7 @@ func eachReference(v any, give func(model.Reference)) {
 	}
 }
 
-// eachProperties gives the properties of all nodes, declared and recorded.
+// eachProperties calls give with the properties of every declared and recorded node.
 func (s *Secrecy) eachProperties(give func(properties map[string]any)) {
 	if s.document != nil {
 		for i := range s.document.Nodes {
@@ -179,8 +179,8 @@ func (s *Secrecy) eachProperties(give func(properties map[string]any)) {
 	}
 }
 
-// isSecretOutput looks at the node of an output, declared and recorded: what its type says, how it lies
-// in the state, and what it is made with, of which secret tells.
+// isSecretOutput reports whether an output is declared sensitive, is sealed in the state, or
+// derives from a declared or recorded property for which secret returns true.
 func (s *Secrecy) isSecretOutput(ref model.Reference, secret func(any) bool) bool {
 	if s.schemas == nil {
 		return false
@@ -190,7 +190,7 @@ func (s *Secrecy) isSecretOutput(ref model.Reference, secret func(any) bool) boo
 		return true
 	}
 	if f := schema.Field(ref.Output); f != nil && f.FromSource {
-		return false // it lies sealed all the same, as it is hidden
+		return false // not a secret, although it is hidden and therefore sealed
 	}
 	if s.document != nil {
 		if n := s.document.Node(ref.NodeID); n != nil && Derived(schema, ref.Output, n.Properties, secret) {

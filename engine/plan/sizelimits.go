@@ -4,14 +4,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// checkSizes finds a node or an output of which more would be made than a value may have, as
-// far as that is known before the run: it would fail there, half-way.
+// checkSizes returns an error if a node's inputs or an output would exceed the size limit when
+// resolved, judging by the values known at plan time. The run would otherwise fail halfway.
 func (p *Plan) checkSizes() error {
 	values, busy := recordedValues(p.Snapshot, p.unsealer), p.actionableIDs()
 	known := values.Output
 	values.Output = func(r model.Reference) (any, bool) {
 		if busy[r.NodeID] {
-			return nil, false // the run makes it anew
+			return nil, false // the run may change it
 		}
 		return known(r)
 	}
@@ -37,7 +37,7 @@ func (p *Plan) checkSizes() error {
 	return nil
 }
 
-// actionableIDs are the nodes that a run works on.
+// actionableIDs returns the ids of the nodes that have an actionable change.
 func (p *Plan) actionableIDs() map[string]bool {
 	busy := map[string]bool{}
 	for i := range p.Changes {

@@ -10,9 +10,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// requireStackOutputs fails a plan in which something to be created or changed reads a
-// stack output that nobody committed yet (PL-9). Of a stack that the config itself declares
-// no other apply could commit it: there it is a name that does not exist.
+// requireStackOutputs returns an error if a node to be created or changed reads a stack output that
+// is not committed (PL-9). If this config declares that stack, no other apply can commit the
+// output, so it is reported as nonexistent.
 func requireStackOutputs(changes []Change, outputs map[string]state.Output, config *ir.Compilation) error {
 	var missing []string
 	here := declaredOutputs(config)
@@ -55,7 +55,7 @@ func requireStackOutputs(changes []Change, outputs map[string]state.Output, conf
 	return err
 }
 
-// declaredOutputs are the names of the outputs of each stack that a config declares.
+// declaredOutputs returns the names of the outputs of each stack that a config declares.
 func declaredOutputs(c *ir.Compilation) map[string][]string {
 	declared := map[string][]string{}
 	if c == nil {
@@ -71,13 +71,13 @@ func declaredOutputs(c *ir.Compilation) map[string][]string {
 	return declared
 }
 
-// outputName is the part of an output's key behind its stack.
+// outputName returns the name in a key of the form "{stack}:{name}".
 func outputName(key string) string {
 	_, name, _ := strings.Cut(key, ":")
 	return name
 }
 
-// outputsOf lists what the stacks of some keys have: "stack 'a' with the outputs x, y".
+// outputsOf describes the stacks of keys, as in "stack 'a' with the outputs x, y".
 func outputsOf(declared map[string][]string, keys []string) string {
 	var stacks, parts []string
 	for _, key := range keys {
@@ -96,7 +96,8 @@ func outputsOf(declared map[string][]string, keys []string) string {
 	return model.Listed(parts, ", ")
 }
 
-// suggestedOutput is the hint for the first key, in order, that another name is near.
+// suggestedOutput returns a did-you-mean hint for the first key, in sorted order, that resembles a
+// declared output.
 func suggestedOutput(declared map[string][]string, keys []string) string {
 	for _, key := range slices.Sorted(slices.Values(keys)) {
 		if hint := model.DidYouMean(outputName(key), declared[model.StackOf(key)]); hint != "" {
@@ -106,8 +107,8 @@ func suggestedOutput(declared map[string][]string, keys []string) string {
 	return ""
 }
 
-// absentOutputs warn of outputs that read one which their own config's stack lacks: they
-// would never be committed, and nothing else would say so.
+// absentOutputs returns warnings for outputs that read a nonexistent output of a stack in the same
+// config. They would otherwise stay uncommitted without notice.
 func absentOutputs(c *ir.Compilation, committed map[string]state.Output) []string {
 	here := declaredOutputs(c)
 	var warnings []string

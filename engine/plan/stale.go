@@ -7,9 +7,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Drift compares an approved plan with the one that came out under the lock (PL-20…
-// PL-22). A difference is a PlanDriftError that names what is new and what is gone, or,
-// where the entries are the same, the nodes whose content is another one.
+// Drift compares an approved plan with the plan made under the lock (PL-20…PL-22). If they differ
+// it returns a PlanDriftError that lists the added and removed changes or, if there are none, the
+// changes whose content differs.
 func Drift(approved, fresh *Plan) error {
 	before, err := approved.fingerprint()
 	if err != nil {
@@ -45,8 +45,8 @@ func Drift(approved, fresh *Plan) error {
 		"the plan changed after it was approved: %s; nothing was done, re-run the plan and approve it again", strings.Join(parts, ", "))
 }
 
-// fingerprint maps the entry of every pending change to the digest of its content. Plain
-// noops, order and payloads are not in it.
+// fingerprint maps the entry of every pending change to the digest of its content. It ignores plain
+// noops, order and payloads.
 func (p *Plan) fingerprint() (map[string]string, error) {
 	entries := map[string]string{}
 	for i := range p.Changes {
@@ -65,8 +65,8 @@ func (p *Plan) fingerprint() (map[string]string, error) {
 	return entries, nil
 }
 
-// entry is the change in one line: "action id [fields] (known after apply)
-// create-before-destroy", with the parts that apply.
+// entry formats the change as "action id [fields] (known after apply) create-before-destroy",
+// omitting the parts that do not apply.
 func (c *Change) entry() string {
 	text := string(c.Action) + " " + printable(c.NodeID)
 	if c.StateOnly {

@@ -9,9 +9,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// checkStorable finds what the run would have to write down and no store can keep, or
-// what would be read back as something else: found here, it costs no lock and no half
-// of a run.
+// checkStorable returns an error if the run would write a value that a store cannot hold or would
+// read back differently. Checking at plan time avoids taking the lock and failing halfway.
 func (p *Plan) checkStorable() error {
 	for i := range p.Changes {
 		c := &p.Changes[i]
@@ -53,9 +52,9 @@ func unrecordable(what string, err error) *model.Error {
 	return model.Errorf(model.StateError, model.ClassUser, "%s cannot be recorded: the value %w; encode it or make it smaller", what, err)
 }
 
-// checkSealing finds a sensitive value that the run would record as plain text: the
-// outputs of a node whose type computes one or that is made with one, and a stack output that is made of one.
-// What was copied from the config's own files is not among them.
+// checkSealing returns an error if the run would store a sensitive value unencrypted: a node output
+// that is sensitive or derives from a secret, or a stack output built from one. Values copied from
+// the config's own files are exempt.
 func (p *Plan) checkSealing() error {
 	if p.plainSecrets || p.seals || p.schemas == nil {
 		return nil
@@ -80,8 +79,8 @@ func (p *Plan) checkSealing() error {
 	return nil
 }
 
-// computedSecret names an output of a node that is a secret, as its type says or by what it
-// is made from; "" without one.
+// computedSecret returns the name of an output of n that is declared sensitive or derives from a
+// secret, or "".
 func (p *Plan) computedSecret(n *ir.Node) string {
 	if t := p.schemas.Type(n.Type); t != nil {
 		for i := range t.Fields {
@@ -95,6 +94,6 @@ func (p *Plan) computedSecret(n *ir.Node) string {
 
 func toSeal(f *model.Field) bool { return f != nil && f.Sensitive && !f.FromSource }
 
-// isSecret reports whether v is made from a secret, from a field or a committed output that
-// is sensitive, or from what is derived from one.
+// isSecret reports whether v derives, directly or not, from a secret, a sensitive field or a
+// sensitive stack output.
 func (p *Plan) isSecret(v any) bool { return p.secrecy.Value(v) }

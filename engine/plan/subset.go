@@ -8,11 +8,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// IsSubset reports whether the stored body of a plan asks for nothing that another one does
-// not ask for as well, under the same inputs, pins, policies and failure mode, and all else
-// that a changeset may come to say: whether it is what is left of that other plan after a
-// part of it was done (EX-37). A replace that was conditional there may have become certain.
-// A body that cannot be read is within nothing.
+// IsSubset reports whether rest could be the remainder of whole after a partial run (EX-37). Both
+// are stored plan bodies. Every change in rest must be in whole, although a conditional replace may
+// have become certain. All other parts of the changeset, such as inputs, pins, policies, failure
+// mode and any added in future, must be equal. It returns false if a body cannot be decoded.
 func IsSubset(rest, whole []byte) bool {
 	r, ok := changesetOf(rest)
 	if !ok {
@@ -103,8 +102,8 @@ func entriesSubset(rest, whole any) bool {
 	return true
 }
 
-// outputsSubset compares what is committed at the end. What does not resolve yet must be
-// the same: it says what stays as it is.
+// outputsSubset reports whether whole includes the output changes of rest. The unresolved outputs
+// must be equal, since they determine which committed values stay.
 func outputsSubset(rest, whole any) bool {
 	r, ok := rest.(map[string]any)
 	if !ok {

@@ -37,12 +37,12 @@ func (s *Summary) count(c *Change) {
 	}
 }
 
-// OneLine is the summary as a status shows it: "+1 ~2 ±0 -0".
+// OneLine returns the summary as a status shows it: "+1 ~2 ±0 -0".
 func (s Summary) OneLine() string {
 	return fmt.Sprintf("+%d ~%d ±%d -%d", s.Create, s.Update, s.Replace, s.Delete)
 }
 
-// String is the summary in words, zero parts left out (cli.md 7).
+// String returns the summary in words, zero parts left out (cli.md 7).
 func (s Summary) String() string {
 	var parts []string
 	for _, part := range []struct {

@@ -21,11 +21,11 @@ const (
 
 var signs = map[Action]string{Create: "+", Update: "~", Replace: "±", Delete: "-", Noop: "="}
 
-// Text is the plan as its author reads it, without colour (cli.md 7). Whatever a config or
-// a provider put into a value, no control character comes out, and no secret.
+// Text renders the plan for the config's author, without colour (cli.md 7). No secret and no
+// control character from a config or a provider reaches the result.
 func (p *Plan) Text() string { return p.TextWith(TextOptions{}) }
 
-// TextOptions say how much a text tells, and how its parts stand out.
+// TextOptions controls the detail, size and styling of a plan's text.
 type TextOptions struct {
 	// Public, if set, makes a text for readers other than the config's author, and says which
 	// values they see. Such a text has DetailFull, and lists the changes as ByRisk does.
@@ -36,23 +36,23 @@ type TextOptions struct {
 	MaxBytes      int
 	Detail        Detail
 	ShowUnchanged bool // every unchanged node, however many there are
-	// Paint puts a part of the text into a style; nil = none. It keeps the characters.
+	// Paint, if set, styles a part of the text. It must not change the visible characters.
 	Paint func(part Part, text string) string
 }
 
-// Detail is how the fields of a change are told (cli.md 22).
+// Detail selects how the fields of a change are shown (cli.md 22).
 type Detail string
 
 const (
-	DetailShort Detail = "short" // a line a field; it is the default
-	DetailFull  Detail = "full"  // a line for each place that differs in a value; creates list their fields
-	DetailNone  Detail = "none"  // not at all
+	DetailShort Detail = "short" // one line per field; the default
+	DetailFull  Detail = "full"  // one line per differing path; creates list their fields
+	DetailNone  Detail = "none"  // no fields
 )
 
-// Part of a text.
+// Part identifies a part of the text for styling.
 type Part string
 
-// The parts of a text that may stand out: rows by what happens to the node, and the rest.
+// The parts that can be styled: a node's line, by action, and headings and verdicts.
 const (
 	PartCreate       = Part(Create)
 	PartUpdate       = Part(Update) // state-only changes as well
@@ -64,7 +64,7 @@ const (
 	PartWarning Part = "warning"
 )
 
-// textWriter writes a plan; value shows inputs and outputs.
+// textWriter renders a plan. value formats its inputs and outputs.
 type textWriter struct {
 	*Plan
 	textBlocks
@@ -80,11 +80,11 @@ func (w *textWriter) painted(part Part, text string) string {
 	return w.Paint(part, text)
 }
 
-// TextWith is Text as the options want it.
+// TextWith is like Text, with options.
 func (p *Plan) TextWith(options TextOptions) string { return p.TextPages(options)[0] }
 
-// TextPages is TextWith, followed by as many pages of MaxBytes as it takes to name the
-// destructive changes that it has no room for.
+// TextPages returns the result of TextWith, followed by pages of MaxBytes that list the destructive
+// changes which did not fit.
 func (p *Plan) TextPages(options TextOptions) []string {
 	w := &textWriter{Plan: p, TextOptions: options, value: shown}
 	if options.Public.withholds() {
@@ -125,7 +125,8 @@ func (w *textWriter) writeInputs() {
 	fmt.Fprintf(w, "inputs: %s\n", strings.Join(parts, ", "))
 }
 
-// writeNarrowing says what is left out, and of a whole plan nothing (T-091, T-096e).
+// writeNarrowing describes the excluded environments, targets and forced replaces, if there are any
+// (T-091, T-096e).
 func (w *textWriter) writeNarrowing() {
 	w.begin(blockNote)
 	if len(w.Excluded) > 0 {
@@ -156,8 +157,8 @@ func (w *textWriter) writeNarrowing() {
 	w.WriteByte('\n')
 }
 
-// writeMoves says what an alias is still needed for: a run without anything else to do does
-// not record the new id (T-058).
+// writeMoves lists the renames and reminds the user to keep the aliases, because a run with nothing
+// else to do does not record the new ids (T-058).
 func (w *textWriter) writeMoves() {
 	if w.Moves == nil {
 		return
@@ -170,8 +171,7 @@ func (w *textWriter) writeMoves() {
 	fmt.Fprintf(w, "renamed: %s — keep the alias until a run with something to do records it\n", model.Listed(pairs, ", "))
 }
 
-// replacing tells the patterns of --replace that match something of the plan from those
-// that match only what it leaves out.
+// replacing splits the --replace patterns into those that match a selected node and those that do not.
 func (p *Plan) replacing() (forced, idle []string) {
 	var ids []string
 	for i := range p.Changes {
@@ -198,13 +198,13 @@ func joinNames(names []string) string {
 	return strings.Join(shown, ", ")
 }
 
-// leftOut reports whether the change is of a node that the run may not act on (DF-18).
+// leftOut reports whether the node is outside the selection (DF-18).
 func (c *Change) leftOut() bool {
 	return c.Action == Noop && c.Desired == nil && c.Prior == nil && c.PendingDestroy == nil
 }
 
-// stacks groups the changes by stack, in the order of each stack's first node id; what the
-// run leaves out is only counted.
+// stacks groups the changes by stack, in the order of each stack's first node id. Unselected nodes
+// are only counted.
 func (p *Plan) stacks() (groups [][]*Change, leftOut int) {
 	place := map[string]int{}
 	for i := range p.Changes {
@@ -236,7 +236,7 @@ func splitByStack(changes []*Change) (groups [][]*Change) {
 	return groups
 }
 
-// StackRule is the line above what is told of a stack.
+// StackRule returns the heading line for a stack.
 func StackRule(stack string) string {
 	stack = printable(stack)
 	return stack + " " + strings.Repeat("─", max(3, ruleWidth-utf8.RuneCountInString(stack)-1))
@@ -279,7 +279,7 @@ func (w *textWriter) writeChange(c *Change) {
 		tags = append(tags, "secret not checked")
 	}
 	if w.Public != "" && kind == blockUnguard && !c.StateOnly {
-		tags = append(tags, "guard removed") // its fields may find no room
+		tags = append(tags, "guard removed") // the field lines may be truncated
 	}
 	if c.StateOnly {
 		sign, action, part = signs[Update], "state", PartUpdate
@@ -311,7 +311,7 @@ func (w *textWriter) listsFields(c *Change) bool {
 	return (c.Action == Update || c.Action == Replace) && w.Detail != DetailNone
 }
 
-// unchecked reports whether the node would be looked at with the help of a secret or of a key.
+// unchecked reports whether fully checking the node needs a secret or a key.
 func (c *Change) unchecked() bool {
 	if c.Desired == nil {
 		return false
@@ -355,9 +355,9 @@ func (w *textWriter) writeFields(c *Change) {
 	}
 }
 
-// writeShort tells each field in one line.
+// writeShort writes one line per changed field.
 func (w *textWriter) writeShort(c *Change) {
-	values := recordedValues(w.Snapshot, nil) // what lies sealed is not shown
+	values := recordedValues(w.Snapshot, nil) // no unsealer: sealed values are not shown
 	for _, field := range c.ChangedFields {
 		if slices.Contains(c.UpstreamMoved, field) {
 			text := sensitiveText
@@ -371,7 +371,7 @@ func (w *textWriter) writeShort(c *Change) {
 		old, now := w.shownField(c, field, before), w.shownField(c, field, after)
 		switch {
 		case holdsSecretOrSealed(after) && before != nil, w.isSecret(before):
-			old = sensitiveText // it may be the same secret, written out
+			old = sensitiveText // it may be the same secret as a literal
 		case len(model.References(before)) > 0:
 			old = unrecordedText
 		}
@@ -409,8 +409,8 @@ func (w *textWriter) writeOutputs() {
 	}
 }
 
-// output is the value of an output: what is committed where that stays, which a reference alone
-// does not tell.
+// output formats the value of an output. For an unchanged output that contains references, it shows
+// the committed value.
 func (w *textWriter) output(o ir.Output) string {
 	committed, ok := w.Snapshot.Outputs[o.Key]
 	_, moves := w.Outputs.Set[o.Key]
@@ -424,8 +424,8 @@ func (w *textWriter) output(o ir.Output) string {
 	return w.value(committed.Value)
 }
 
-// shownOutputs are the declared outputs, of a subset those that it commits, and of the
-// stacks that it reaches those that are committed: another one belongs to what is left out.
+// shownOutputs returns the declared outputs to show. A targeted plan shows only those that it sets
+// and the committed ones of stacks that have a selected node.
 func (p *Plan) shownOutputs() []ir.Output {
 	switch {
 	case p.Compilation == nil:

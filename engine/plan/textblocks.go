@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// textBlocks is the text of a plan together with what each part of it is, so that it can be
-// shortened without being parsed.
+// textBlocks is the text of a plan divided into typed blocks, so that it can be shortened without
+// being parsed.
 type textBlocks struct {
 	strings.Builder
 
@@ -36,7 +36,7 @@ const (
 	blockDelete
 	blockReplace
 	blockUnguard           // any other change that removes prevent_destroy
-	blockDestructiveFields // apart from their node, so that they push no other node's name out
+	blockDestructiveFields // separate from the node's line, so that fields never displace another node
 	blockUpdate
 	blockStateOnly
 	blockCreate
@@ -89,15 +89,15 @@ func (t *textBlocks) textOf(i int) string {
 }
 
 const (
-	// summaryBytes is the most that the summary and the count of what was left out take.
+	// summaryBytes is reserved for the summary and the line that counts omissions.
 	summaryBytes = 512
 	// notesShare is the fraction, 1/n, of the room that verdicts and notes get ahead of updates
 	// and creates, so that neither side can push the other out.
 	notesShare = 8
 )
 
-// pages returns the text, shortened as TextOptions.MaxBytes says, and then its overflow. What is
-// kept stays in its order. all counts the nodes of the whole text.
+// pages returns the text shortened to maxBytes (see TextOptions.MaxBytes), followed by the overflow
+// pages. Blocks keep their order. all is the summary of the full text.
 func (t *textBlocks) pages(maxBytes int, all Summary) []string {
 	if maxBytes == 0 || t.Len() <= maxBytes {
 		return []string{t.String()}
@@ -180,7 +180,7 @@ func (t *textBlocks) keep(room *int, kinds ...blockKind) bool {
 	return all
 }
 
-// omissions is the line that counts what is not kept.
+// omissions returns the line that counts the omitted blocks.
 func (t *textBlocks) omissions(all Summary) string {
 	n := map[blockKind]int{}
 	nodes := Summary{Noop: all.Noop - all.StateOnly}

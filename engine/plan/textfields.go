@@ -9,14 +9,13 @@ const (
 	movedText      = " (same reference, another value than at its last apply)"
 	unrecordedText = "(not recorded)"
 	reorderedText  = " (another order)"
-	// maxLines is how many places of one node are told.
+	// maxLines limits the field changes that are printed for one node.
 	maxLines = 100
-	// leadIn is how many characters of what two texts have in common are shown in front
-	// of where they differ.
+	// leadIn is the number of common characters shown before the first difference between two strings.
 	leadIn = 12
 )
 
-// writeFieldChanges tells each place that differs in a line.
+// writeFieldChanges writes one line per differing path.
 func (w *textWriter) writeFieldChanges(c *Change) {
 	fields, omitted := w.publicFields(c, w.Public)
 	if c.Action == Create {
@@ -65,7 +64,7 @@ func fieldChangeText(f FieldChange) string {
 	}
 }
 
-// formatPair shows two values. Of long texts it shows where they begin to differ.
+// formatPair formats two values. Long strings are shown from just before their first difference.
 func formatPair(old, now any) (before, after string) {
 	a, isText := old.(string)
 	b, isTextToo := now.(string)

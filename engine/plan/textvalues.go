@@ -6,13 +6,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// repr is a value as configs print it, and every character of it is seen.
+// repr formats v as a config would print it, with unprintable characters escaped.
 func repr(v any) string { return safetext.Line(model.Repr(v)) }
 
-// printable is a name of others.
+// printable escapes an untrusted name for display.
 func printable(s string) string { return safetext.Name(s) }
 
-// message is what a policy or a warning says, in which names stand that were escaped.
+// message escapes a policy message or warning, which may contain names that are already escaped.
 func message(s string) string { return safetext.Line(s) }
 
 const (
@@ -22,13 +22,13 @@ const (
 	knownLater    = "(known after apply)"
 )
 
-// truncate shortens a shown value.
+// truncate shortens s to maxShown characters.
 func truncate(s string) string { return safetext.Clip(s, maxShown) }
 
-// Shown is a value as a plan shows it, for what else is told beside plans.
+// Shown formats v as a plan would, for use in other reports.
 func Shown(v any) string { return shown(v) }
 
-// shown is a value as a plan shows it (PL-19).
+// shown formats v for a plan, hiding secrets and truncating long values (PL-19).
 func shown(v any) string {
 	switch {
 	case model.HoldsSecret(v) || model.HoldsSealed(v):
@@ -43,8 +43,8 @@ func shown(v any) string {
 	return truncate(repr(value))
 }
 
-// foldConstants is a value with its combinators evaluated, which people are not shown; false when
-// something in it gets its value in a run, of this stack or of another one.
+// foldConstants evaluates the combinators in v, which are not shown to users. It returns false if v
+// depends on a value that comes from a run of this or another stack.
 func foldConstants(v any) (any, bool) {
 	if !model.HasHandle(v) {
 		return v, true
@@ -53,7 +53,7 @@ func foldConstants(v any) (any, bool) {
 	return value, err == nil
 }
 
-// formatDigest is a value in a place that others may read: the start of its digest.
+// formatDigest formats a withheld value as a prefix of its digest.
 func formatDigest(v any) string {
 	if v == nil || model.HoldsSecret(v) || model.HoldsSealed(v) {
 		return shown(v)

@@ -7,9 +7,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Unsupported is the user error of a plan that this engine cannot run as it was
-// planned; it names the node and a way out. Ask before taking a lock: such a plan is
-// never approximated. A plan that was refused is its own error.
+// Unsupported returns a user error, naming the node and a remedy, if this engine cannot run the
+// plan exactly as planned. For a refused plan it returns p.Refused. Call it before taking the lock.
 func (p *Plan) Unsupported() error {
 	if p.Refused != nil {
 		return p.Refused
@@ -26,7 +25,7 @@ func refused(format string, args ...any) *model.Error {
 	return model.Errorf(model.AtlantideError, model.ClassUser, format, args...)
 }
 
-// checkOperations finds a change of a type that has only a schema.
+// checkOperations returns an error if the plan changes a type that has a schema but no implementation.
 func (p *Plan) checkOperations() error {
 	if p.schemas == nil {
 		return nil
@@ -53,8 +52,8 @@ func (p *Plan) checkPoliciesEvaluated() error {
 		p.Compilation.Policies[0].Name)
 }
 
-// checkSecretProvider looks at every declared node, idle ones too: whether a secret rotated
-// behind an unchanged handle is a question of its own. What only goes does without (EX-17).
+// checkSecretProvider returns an error if the config uses a secret and there is no secret provider.
+// Unchanged nodes count too, since their secrets may have rotated. Deleted nodes do not (EX-17).
 func (p *Plan) checkSecretProvider() error {
 	if p.resolve != nil || p.Compilation == nil {
 		return nil
@@ -83,7 +82,7 @@ func (p *Plan) checkSecretProvider() error {
 	return nil
 }
 
-// recordedEdges are what the recorded halves of the change depend on.
+// recordedEdges returns the recorded dependencies of the change's prior rows.
 func (c *Change) recordedEdges() []string {
 	var edges []string
 	for _, half := range c.priorRows() {
@@ -93,18 +92,18 @@ func (c *Change) recordedEdges() []string {
 	return edges
 }
 
-// checkSharedObjects finds an object that one node gives up and another one declares, as after a
-// rename that keeps the path: the node that goes would take the other's object along,
-// since deletes come last.
+// checkSharedObjects returns an error if one node destroys an object that another node declares, as
+// after a rename without an alias that keeps a file's path. Deletes run last, so the declared
+// object would be lost.
 func (p *Plan) checkSharedObjects() error {
 	if p.schemas == nil || p.Compilation == nil || !slices.ContainsFunc(p.Changes, func(c Change) bool { return c.Actionable() }) {
 		return nil
 	}
-	declared := map[string]string{} // type and address → node, what this run leaves alone included
+	declared := map[string]string{} // type and address → node id, including unselected nodes
 	for i := range p.Compilation.Document.Nodes {
 		n := &p.Compilation.Document.Nodes[i]
 		if c := p.change(n.ID); c != nil && c.Desired != nil {
-			n = c.Desired // as it stays, where it does
+			n = c.Desired // has the recorded values of ignored fields
 		}
 		if address, ok := p.address(n.Type, n.Properties); ok {
 			declared[address] = n.ID
@@ -112,8 +111,7 @@ func (p *Plan) checkSharedObjects() error {
 	}
 	for i := range p.Changes {
 		c := &p.Changes[i]
-		// A create over a row that was left half made destroys that half if it lies
-		// elsewhere.
+		// A create over an unconfirmed row destroys that row's object if the address changed.
 		if !c.destroys() && c.Action != Create {
 			continue
 		}
@@ -128,7 +126,7 @@ func (p *Plan) checkSharedObjects() error {
 	return nil
 }
 
-// address is the type and address of an object, as far as it is known at plan.
+// address returns the type and address of an object, or false if they are unknown at plan time.
 func (p *Plan) address(resourceType string, properties map[string]any) (string, bool) {
 	schema := p.schemas.Type(resourceType)
 	if schema == nil {
@@ -137,7 +135,7 @@ func (p *Plan) address(resourceType string, properties map[string]any) (string, 
 	return schema.ObjectAddress(properties)
 }
 
-// priorRows are the recorded halves that the change destroys.
+// priorRows returns the rows whose objects the change may destroy: Prior and the pending destroy.
 func (c *Change) priorRows() []*state.Row {
 	var halves []*state.Row
 	if c.Prior != nil {

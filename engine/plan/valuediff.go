@@ -17,29 +17,29 @@ type side struct {
 	present bool
 }
 
-// valueDiff finds where two values differ.
+// valueDiff collects the paths at which two values differ.
 type valueDiff struct {
 	list     []FieldChange
 	omitted  int
-	aligned  int            // cells of tables that were filled, of maxAligned
-	isSecret func(any) bool // whether a value reads what is never shown; nil = none does
+	aligned  int            // table cells used so far, at most maxAligned
+	isSecret func(any) bool // reports whether a value derives from a secret; may be nil
 
 	public Disclosure          // "" for the author of the config
 	schema *model.ResourceType // of the node, if public; nil = not known
 }
 
-// What is deeper or further away than this is one place: a path has to be readable, and
-// finding it must not cost more than the value itself.
+// A value beyond these limits is reported as a single change. They keep paths readable and the cost
+// of the diff proportional to the value.
 const (
 	maxDiffDepth   = 32
 	maxDiffPath    = 512
 	maxParsedBytes = 1 << 20 // of a text that is read as JSON
 )
 
-// full: there are as many places as are told apart, and what else differs is counted only.
+// full reports whether the list has reached its limit. Further changes are only counted.
 func (w *valueDiff) full() bool { return len(w.list) == maxFieldChanges }
 
-// add notes a place.
+// add appends f, or counts it as omitted if the list is full.
 func (w *valueDiff) add(f FieldChange) {
 	if w.full() {
 		w.omitted++
@@ -48,11 +48,11 @@ func (w *valueDiff) add(f FieldChange) {
 	w.list = append(w.list, f)
 }
 
-// leaf notes that a value as a whole is another one.
+// leaf adds one change for the whole value at path.
 func (w *valueDiff) leaf(path string, before, after side) { w.add(w.change(path, before, after)) }
 
-// change describes one place. If one side is a secret, neither is shown: the other may be the
-// same one in another form.
+// change describes the change at path. If either side is secret both are hidden, since the other
+// may be the same secret in another form.
 func (w *valueDiff) change(path string, before, after side) FieldChange {
 	f := FieldChange{Path: path, Added: !before.present, Removed: !after.present}
 	switch {
@@ -68,10 +68,10 @@ func (w *valueDiff) change(path string, before, after side) FieldChange {
 	return f
 }
 
-// holdsSecretOrSealed reports whether v holds what is never shown.
+// holdsSecretOrSealed reports whether v contains a secret handle or a sealed value. Neither is ever shown.
 func holdsSecretOrSealed(v any) bool { return model.HoldsSecret(v) || model.HoldsSealed(v) }
 
-// literalValue is nil for a value with a reference in it.
+// literalValue returns v, or nil and true if v contains a reference.
 func literalValue(v any) (value any, unknown bool) {
 	if len(model.References(v)) > 0 {
 		return nil, true
@@ -79,7 +79,7 @@ func literalValue(v any) (value any, unknown bool) {
 	return v, false
 }
 
-// compare notes the places at and below path in which two values differ.
+// compare adds the differences between two values at and below path.
 func (w *valueDiff) compare(path string, before, after side, depth int) {
 	switch {
 	case before.present && after.present && ir.Equal(before.value, after.value):
@@ -93,8 +93,8 @@ func (w *valueDiff) compare(path string, before, after side, depth int) {
 	}
 }
 
-// objects compares key by key. An object that comes or goes as a whole is listed if a
-// line cannot show it.
+// objects compares two objects key by key, and reports whether it handled the values. An added or
+// removed object is expanded only if it does not fit on one line.
 func (w *valueDiff) objects(path string, before, after side, depth int) bool {
 	old, isOld := object(before)
 	now, isNow := object(after)
@@ -116,7 +116,7 @@ func (w *valueDiff) objects(path string, before, after side, depth int) bool {
 	return true
 }
 
-// object is false for a handle, which is one value.
+// object returns s as a map. It returns false for handles and sealed values, which are compared whole.
 func object(s side) (map[string]any, bool) {
 	m, ok := s.value.(map[string]any)
 	return m, ok && !model.IsHandle(m) && !isSealed(m)
@@ -127,7 +127,7 @@ func isSealed(m map[string]any) bool {
 	return ok && len(m) == 1
 }
 
-// fitsOneLine reports whether one side is missing and a line shows the other one whole.
+// fitsOneLine reports whether one side is absent and the other can be shown in full on one line.
 func fitsOneLine(before, after side) bool {
 	if before.present && after.present {
 		return false
@@ -150,7 +150,7 @@ func fitsOneLine(before, after side) bool {
 
 func fits(v any) bool { return utf8.RuneCountInString(repr(v)) <= maxShown }
 
-// member is the step from an object to what it has under a key.
+// member returns the path segment for a key: .key or ['key'].
 func member(key string) string {
 	plain := key != "" && !strings.ContainsFunc(key, func(r rune) bool {
 		return r != '_' && r != '-' && (r < '0' || '9' < r) && (r < 'A' || 'Z' < r) && (r < 'a' || 'z' < r)
@@ -161,8 +161,8 @@ func member(key string) string {
 	return "[" + truncate(repr(key)) + "]"
 }
 
-// lists compares item by item: those that a name identifies by it, others by what stays
-// between them.
+// lists compares two lists item by item, and reports whether it handled the values. Items are
+// matched by a key if they have one, and by alignment otherwise.
 func (w *valueDiff) lists(path string, before, after side, depth int) bool {
 	old, isOld := before.value.([]any)
 	now, isNow := after.value.([]any)
@@ -189,11 +189,11 @@ func (w *valueDiff) lists(path string, before, after side, depth int) bool {
 	return true
 }
 
-// listKeys are the keys by which the items of a list are told apart, the first that
-// all of them have.
+// listKeys are the keys that may identify the items of a list, in order of preference.
 var listKeys = []string{"Sid", "name", "Name", "key", "Key", "id", "Id"}
 
-// findListKey finds a key that every item of two lists has, with another text each.
+// findListKey returns the first of listKeys under which every item has a string that is unique in
+// its list.
 func findListKey(lists ...[]any) (string, bool) {
 	for _, key := range listKeys {
 		if !slices.ContainsFunc(lists, func(items []any) bool { return !distinctBy(key, items) }) {
@@ -221,7 +221,8 @@ func nameOf(key string, item any) string {
 	return name
 }
 
-// compareByKey compares items of one name; the order of the others is told apart.
+// compareByKey compares the items that have the same value for key. A change of order is reported
+// separately.
 func (w *valueDiff) compareByKey(path, key string, old, now []any, depth int) {
 	place := map[string]int{}
 	for i, item := range old {
@@ -229,7 +230,7 @@ func (w *valueDiff) compareByKey(path, key string, old, now []any, depth int) {
 	}
 	step := func(item any) string { return fmt.Sprintf("%s[%s=%s]", path, key, truncate(repr(nameOf(key, item)))) }
 	kept := make([]bool, len(old))
-	var was, is []int // places of the items in both, in either order
+	var was, is []int // old indexes of the common items, in old and in new order
 	for _, item := range now {
 		i, both := place[nameOf(key, item)]
 		if !both {
@@ -258,8 +259,8 @@ func (w *valueDiff) compareByKey(path, key string, old, now []any, depth int) {
 	}
 }
 
-// texts compares texts that hold JSON as what they hold, and those of several lines line
-// by line.
+// texts compares JSON strings by structure and multi-line strings by line, and reports whether it
+// handled the values.
 func (w *valueDiff) texts(path string, before, after side, depth int) bool {
 	old, isOld := before.value.(string)
 	now, isNow := after.value.(string)
@@ -292,7 +293,7 @@ func (w *valueDiff) texts(path string, before, after side, depth int) bool {
 	return true
 }
 
-// parsed is the object or list that a text holds as JSON.
+// parsed decodes text if it is a JSON object or array.
 func parsed(text string) (any, bool) {
 	start := strings.TrimLeft(text, " \t\r\n")
 	if len(text) > maxParsedBytes || start == "" || start[0] != '{' && start[0] != '[' {
@@ -302,7 +303,7 @@ func parsed(text string) (any, bool) {
 	return v, err == nil
 }
 
-// encoded is a text for each item that equal ones share.
+// encoded returns a string for each item, such that equal items have equal strings.
 func encoded(items []any) []string {
 	texts := make([]string, len(items))
 	for i, item := range items {
