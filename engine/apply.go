@@ -15,13 +15,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Apply checks the caller's plan, takes the lock, plans again under it and runs what came out
-// (engine.md 4.1). A plan that is blocked, unsupported or not the expected one is
-// refused before the lock. With nothing to do no lock is taken, and the result has no
-// report unless the request asks for one. The end of ctx interrupts the run, which is then
-// undone as the request says; with the cause apply.ErrHandOver it is left as it is, for
-// another process to go on with (EX-36, EX-37). The result is returned beside an error as
-// well, as far as it got.
+// Apply checks the caller's plan, takes the lock, plans again and runs the new plan (engine.md
+// 4.1). A plan that is blocked, unsupported or not the expected one is refused before the lock is
+// taken. If there is nothing to do, no lock is taken and the result has a report only if req.Report
+// is set.
+//
+// Cancelling ctx interrupts the run, which is then handled according to req.OnFailure. If the cause
+// is apply.ErrHandOver, nothing is undone, so that another process can continue (EX-36, EX-37). A
+// partial result is returned even on error.
 func (e *Engine) Apply(ctx context.Context, req ApplyRequest) (*Result, error) {
 	return e.run(ctx, req.Plan, runRequest{
 		at: req.Place, owner: req.Owner, access: req.Access, expect: req.Expect, gate: req.Gate, events: req.Events,
@@ -36,9 +37,9 @@ func (e *Engine) Apply(ctx context.Context, req ApplyRequest) (*Result, error) {
 	})
 }
 
-// Destroy deletes every recorded node of a partition, dependents first, and retires its
-// outputs. It needs neither config nor inputs (RF-17). Unlike Apply it reports also when
-// there was nothing to do.
+// Destroy deletes the selected nodes of a partition, by default all, dependents first, and retires
+// their outputs. It needs neither config nor inputs (RF-17). Unlike Apply, it always returns a
+// report if there was nothing to do.
 func (e *Engine) Destroy(ctx context.Context, req DestroyRequest) (*Result, error) {
 	secrets := secretsForRun(req.Secrets)
 	secrets.Recorder = nil // a destroy records no new value, and must not create an install key
@@ -52,7 +53,7 @@ func (e *Engine) Destroy(ctx context.Context, req DestroyRequest) (*Result, erro
 	})
 }
 
-// runRequest is what apply and destroy have in common.
+// runRequest is the common form of ApplyRequest and DestroyRequest.
 type runRequest struct {
 	at      Place
 	owner   model.Owner
@@ -62,12 +63,12 @@ type runRequest struct {
 	events  func(apply.Event)
 	source  fs.FS
 	secrets apply.Secrets
-	reports bool // also when there is nothing to do
-	// parallelism is the request's; 0 = the engine's.
+	reports bool // return a report even if there is nothing to do
+	// parallelism overrides Engine.Parallelism unless it is 0.
 	parallelism int
 	retain      func(ctx context.Context, bytes int64) error // nil for a destroy
 	plan        func(ctx context.Context, snapshot *state.Snapshot) (*plan.Plan, error)
-	covers      func(id string) bool // ids that the run knows of beside those recorded
+	covers      func(id string) bool // reports whether the config declares id
 }
 
 func (e *Engine) run(ctx context.Context, shown *plan.Plan, s runRequest) (*Result, error) {
@@ -95,8 +96,8 @@ func (e *Engine) run(ctx context.Context, shown *plan.Plan, s runRequest) (*Resu
 	})
 }
 
-// current is a plan of the state as it is now: the caller's, as long as the serial has not
-// moved. A refused plan is returned beside its error, as by Plan.
+// current returns a plan for the current state: shown if the serial is unchanged, and a new one
+// otherwise. As with Plan, a refused plan is returned together with its error.
 func (s runRequest) current(ctx context.Context, shown *plan.Plan) (*plan.Plan, error) {
 	if shown != nil && shown.Refused == nil {
 		serial, err := s.at.Store.Serial(ctx, s.at.Partition)
@@ -125,7 +126,7 @@ func (e *Engine) runLocked(ctx context.Context, s runRequest, h *heldLock, resul
 		return err
 	}
 	p, err := s.plan(ctx, snapshot)
-	if p != nil { // also one that is refused is to be shown
+	if p != nil { // a refused plan is shown too
 		result.Plan = p
 	}
 	if err != nil {
@@ -155,8 +156,7 @@ func (e *Engine) runLocked(ctx context.Context, s runRequest, h *heldLock, resul
 	return err
 }
 
-// reload is the state as it is under the lock: what was read before it, unless somebody
-// wrote since.
+// reload returns the current state, reusing first if the serial is unchanged.
 func (s runRequest) reload(ctx context.Context, first *state.Snapshot) (*state.Snapshot, error) {
 	serial, err := s.at.Store.Serial(ctx, s.at.Partition)
 	if err != nil {
@@ -168,8 +168,7 @@ func (s runRequest) reload(ctx context.Context, first *state.Snapshot) (*state.S
 	return s.at.Load(ctx)
 }
 
-// move records that rows take the ids of renamed nodes, in one write, before anything else
-// is done with them (DF-23).
+// move records the plan's renames in one write, before the run touches those rows (DF-23).
 func (e *Engine) move(ctx context.Context, s runRequest, handle lease.Handle, p *plan.Plan) error {
 	if p.Moves == nil {
 		return nil
@@ -183,8 +182,7 @@ func (e *Engine) move(ctx context.Context, s runRequest, handle lease.Handle, p 
 	return s.at.Store.Commit(ctx, s.at.Partition, fence, batch)
 }
 
-// checkNewRows refuses a run when rows appeared, while it waited for the lock, that it does
-// not know of.
+// checkNewRows returns an error if undeclared rows appeared while the run waited for the lock.
 func (s runRequest) checkNewRows(before, after *state.Snapshot) error {
 	var unknown []string
 	for id := range after.Rows {
@@ -226,8 +224,7 @@ func (e *Engine) backoff() func(attempt int) (time.Duration, bool) {
 	return e.Backoff
 }
 
-// defaultBackoff waits half a minute in all for a store to come back, as it does from a
-// restart or a failover.
+// defaultBackoff retries for about 30 seconds in total, enough for a store to restart or fail over.
 func defaultBackoff(attempt int) (time.Duration, bool) {
 	const shortest, longest, attempts = 100 * time.Millisecond, 5 * time.Second, 11
 	return min(shortest<<min(attempt, 10), longest), attempt < attempts

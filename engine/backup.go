@@ -10,9 +10,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// BackupState keeps the state as it is under its lock. A state that gains a row while the
-// lock is waited for is refused; an empty one is kept like any other (RF-23). A place
-// without a Locker is kept as it is at one instant, whatever runs on it.
+// BackupState loads the state under its lock and passes it to keep, even if it is empty. It fails
+// if rows were added while it waited for the lock (RF-23). Without a Locker it takes a
+// point-in-time snapshot, regardless of any run in progress.
 func (e *Engine) BackupState(ctx context.Context, at Place, keep KeepSnapshot) error {
 	before, err := at.Load(ctx)
 	if err != nil {
@@ -29,14 +29,14 @@ func (e *Engine) BackupState(ctx context.Context, at Place, keep KeepSnapshot) e
 	})
 }
 
-// StateRestore is what a restore would do to the state that it was made for.
+// StateRestore is the preview of a restore.
 type StateRestore struct {
-	Serial    int64    // of that state
-	Restored  []string // ids that appear
-	Forgotten []string // ids that are recorded no more; what they stand for stays
+	Serial    int64    // of the state at the time of the preview
+	Restored  []string // ids that the restore adds
+	Forgotten []string // ids that the restore removes; their resources remain
 
-	// From is where the snapshot was taken, as far as that is known: its Partition, Label and
-	// Secrets. nil = the place that it is restored to.
+	// From holds the Partition, Label and Secrets of the snapshot's origin, as far as they are
+	// known. nil means the destination itself.
 	From *Place
 
 	snapshot *state.Snapshot
@@ -54,7 +54,7 @@ func (e *Engine) PreviewRestore(current, snapshot *state.Snapshot, force bool) (
 	return &StateRestore{Serial: current.Serial, Restored: missingIn(now, then), Forgotten: missingIn(then, now), snapshot: e.withRowDefaults(snapshot)}, nil
 }
 
-// missingIn is the ids of all that a lacks, sorted.
+// missingIn returns the sorted ids that are in all but not in a.
 func missingIn(a, all map[string]*state.Row) (ids []string) {
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		if a[id] == nil {
@@ -64,9 +64,9 @@ func missingIn(a, all map[string]*state.Row) (ids []string) {
 	return ids
 }
 
-// RestoreState makes the state what the snapshot says, in one write under the lock, and
-// touches no resource. A state that is not the previewed one any more is refused, with
-// force too (RF-24). The serial moves on.
+// RestoreState replaces the state with the snapshot in one write under the lock, which advances the
+// serial. It touches no resource. It fails if the state has changed since the preview, even a
+// forced one (RF-24).
 func (e *Engine) RestoreState(ctx context.Context, at Place, restore *StateRestore) error {
 	return e.underLock(ctx, at, func(h *heldLock, current *state.Snapshot) error {
 		if current.Serial != restore.Serial {
@@ -84,8 +84,8 @@ func (e *Engine) RestoreState(ctx context.Context, at Place, restore *StateResto
 	})
 }
 
-// withRowDefaults is the snapshot with what its writer may not have known: the kind of a row,
-// which its type says, and the uid that a record keeps through renames.
+// withRowDefaults returns a copy of s with the fields that older writers omit filled in: each row's
+// kind, from its type, and its uid.
 func (e *Engine) withRowDefaults(s *state.Snapshot) *state.Snapshot {
 	complete := func(row *state.Row) *state.Row {
 		row = row.Clone()
@@ -112,12 +112,12 @@ func (e *Engine) withRowDefaults(s *state.Snapshot) *state.Snapshot {
 	return out
 }
 
-// StateMigration is a migration as it was shown: of these two states and of no other.
+// StateMigration is the preview of a migration. It is valid only while both states are unchanged.
 type StateMigration struct {
-	Source      StateCount // what there is to copy
-	Destination StateCount // what is replaced by it
+	Source      StateCount // to be copied
+	Destination StateCount // to be overwritten
 
-	from, to int64 // the serials of the two
+	from, to int64 // serials of the source and the destination
 }
 
 // StateCount is how much a state holds: nodes, with the old halves of unfinished replaces, and
@@ -129,8 +129,8 @@ func CountState(s *state.Snapshot) StateCount {
 	return StateCount{Nodes: len(s.Rows) + len(s.Pending), Outputs: len(s.Outputs)}
 }
 
-// PreviewMigration is what a migration would copy and replace. A destination with nodes is
-// refused, unless force says to replace them (RF-25).
+// PreviewMigration counts what a migration would copy and overwrite. Unless force is set, it fails
+// if the destination has nodes (RF-25).
 func PreviewMigration(source, destination *state.Snapshot, to Place, force bool) (*StateMigration, error) {
 	m := &StateMigration{Source: CountState(source), Destination: CountState(destination), from: source.Serial, to: destination.Serial}
 	if m.Destination.Nodes > 0 && !force {
@@ -141,17 +141,16 @@ func PreviewMigration(source, destination *state.Snapshot, to Place, force bool)
 	return m, nil
 }
 
-// MigrateState copies a state to another place in one write, both locked, and reports what it
-// copied; what the destination had, rows and outputs, is replaced (RF-25). The source stays as
-// it is. A state that is not the previewed one any more is refused on either side, with force
-// too; a source that was written during the copy is an error, and what arrived is compared
-// with what was sent.
+// MigrateState locks both states, replaces the destination's rows and outputs with those of the
+// source in one write, and returns the counts (RF-25). The source is not modified.
+//
+// It fails if either state has changed since the preview, even a forced one, if the source changes
+// during the copy, or if the destination reads back differently.
 func (e *Engine) MigrateState(ctx context.Context, from, to Place, m *StateMigration) (copied StateCount, err error) {
 	if from.Label == to.Label {
 		return copied, model.Errorf(model.StateError, model.ClassUser, "%s cannot be migrated to itself", from.Label)
 	}
-	// One order for everybody, so that two migrations in opposite directions do not wait
-	// for each other.
+	// Lock in a fixed order, so that migrations in opposite directions cannot deadlock.
 	first, second := from, to
 	if second.Label < first.Label {
 		first, second = second, first
@@ -192,7 +191,7 @@ func (e *Engine) copyState(ctx context.Context, from, to Place, h *heldLock, m *
 	return CountState(sent), nil
 }
 
-// loadAtSerial is the state of a place, which must be the one that a migration was shown for.
+// loadAtSerial loads a state and fails if its serial is not the previewed one.
 func loadAtSerial(ctx context.Context, at Place, serial int64) (*state.Snapshot, error) {
 	s, err := at.Load(ctx)
 	if err == nil && s.Serial != serial {
@@ -201,7 +200,7 @@ func loadAtSerial(ctx context.Context, at Place, serial int64) (*state.Snapshot,
 	return s, err
 }
 
-// verifyCopy looks at both sides again after the copy.
+// verifyCopy checks that the source is unchanged and that the destination holds sent.
 func verifyCopy(ctx context.Context, from, to Place, sent *state.Snapshot) error {
 	unverified := func(at Place, err error) error {
 		return model.Errorf(model.KindOf(err), model.ClassOf(err),
@@ -224,8 +223,8 @@ func verifyCopy(ctx context.Context, from, to Place, sent *state.Snapshot) error
 	return nil
 }
 
-// sameContent compares everything but the serial, and the writer and time of a row, which
-// are the store's.
+// sameContent compares two snapshots, ignoring the serial and each row's epoch and time, which
+// belong to the store.
 func sameContent(a, b *state.Snapshot) bool {
 	same := func(a, b *state.Row) bool { return reflect.DeepEqual(fields(a), fields(b)) }
 	return maps.EqualFunc(a.Rows, b.Rows, same) &&

@@ -8,22 +8,22 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// BuildOptions are what an artifact is made with beside the compilation.
+// BuildOptions configures Build.
 type BuildOptions struct {
 	ComponentPins map[string]string // alias → commit, of every entry in the lock
 	MaxBytes      int               // of the file; 0 = ir.DefaultArtifactBytes
 }
 
-// ArtifactOptions bound an artifact that is read, and say what its apply reads.
+// ArtifactOptions configures Verify and LoadArtifact.
 type ArtifactOptions struct {
 	Limits ir.ArtifactLimits
-	// Source is the tree of files that the config came with, for providers that need
-	// the files themselves; nil = none, and the digests that were recorded have to do.
+	// Source is the config's file tree, for providers that read the files themselves. If it is nil,
+	// only the digests in the artifact are available.
 	Source fs.FS
 }
 
-// Build writes a compilation as one file (cli.md §15). The same compilation gives the
-// same bytes everywhere. It is pure, and a file that Verify would refuse is not made.
+// Build encodes a compilation as an artifact (cli.md §15). It is pure: the same compilation gives
+// the same bytes everywhere. It returns an error instead of an artifact that Verify would reject.
 func (e *Engine) Build(c *ir.Compilation, options BuildOptions) ([]byte, error) {
 	data, err := ir.NewArtifact(c, options.ComponentPins).Encode(options.MaxBytes)
 	if err != nil {
@@ -36,17 +36,16 @@ func (e *Engine) Build(c *ir.Compilation, options BuildOptions) ([]byte, error) 
 	return data, nil
 }
 
-// Verify reads an artifact and checks all of it: its form, its hash, its graph, and
-// that the providers here are compatible with what it pins. Nothing else of the
-// outside is looked at.
+// Verify decodes an artifact and checks its format, its hash, its graph and that the registered
+// providers are compatible with its pins. It consults nothing else.
 func (e *Engine) Verify(data []byte, options ArtifactOptions) (*ir.Artifact, error) {
 	a, _, err := e.readArtifact(data, options)
 	return a, err
 }
 
-// LoadArtifact verifies an artifact and gives what it was built from, to be planned
-// and applied. The inputs are not known any more, and no file is read: fingerprints are
-// those of the build.
+// LoadArtifact verifies an artifact and returns its compilation, ready to plan and apply. The
+// compilation does not include the inputs. No source file is read; fingerprints are those computed
+// at build time.
 func (e *Engine) LoadArtifact(data []byte, options ArtifactOptions) (*ir.Compilation, error) {
 	a, g, err := e.readArtifact(data, options)
 	if err != nil {
@@ -60,7 +59,8 @@ func (e *Engine) LoadArtifact(data []byte, options ArtifactOptions) (*ir.Compila
 	return c, nil
 }
 
-// readArtifact never ends the process, whatever the file makes of a type's rules.
+// readArtifact decodes and checks an artifact. A panic, such as one that hostile data causes in a
+// type's validation, becomes an error.
 func (e *Engine) readArtifact(data []byte, options ArtifactOptions) (a *ir.Artifact, g *graph.Graph, err error) {
 	defer func() {
 		if r := recover(); r != nil {

@@ -19,16 +19,15 @@ func (e *Engine) Compile(ctx context.Context, source Source, options CompileOpti
 	return c, nil
 }
 
-// CheckComponents holds the vendored components of a project to its lock file, both
-// found in the project's tree; whoever evaluates a config of a folder does so before
-// (cli.md 14). It returns the compiled caches in the trees that matched: no hash covers
-// them, so whoever may write to the project removes them.
+// CheckComponents verifies a project's vendored components against its lock file. Call it before
+// evaluating a config from a folder (cli.md 14). It returns the compiled caches found in the
+// verified trees. No hash covers them, so a caller with write access should remove them.
 func CheckComponents(ctx context.Context, project fs.FS) (caches []string, err error) {
 	return components.Check(ctx, project, components.Limits{})
 }
 
-// ComponentPins are the commits that a project's lock pins its components to, by alias:
-// what BuildOptions take. Without a lock there are none.
+// ComponentPins returns the commit of each component in a project's lock file, by alias, for
+// BuildOptions. The map is empty if there is no lock file.
 func ComponentPins(project fs.FS) (map[string]string, error) {
 	lock, err := components.ReadLock(project)
 	if err != nil {

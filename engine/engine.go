@@ -20,20 +20,20 @@ type Registry interface {
 	Provider(name string) (model.Provider, bool)
 }
 
-// Engine is safe for concurrent use.
+// Engine compiles, plans and applies configs. It is safe for concurrent use.
 type Engine struct {
 	Registry    Registry
-	Parallelism int           // nodes at work at once; 0 = min(32, 4 × CPUs) (GR-13)
+	Parallelism int           // nodes applied concurrently; 0 = min(32, 4 × CPUs) (GR-13)
 	NodeTimeout time.Duration // of one node's work; 0 = 40 min (EX-3)
 	DrainGrace  time.Duration // for calls in flight when a run stops; 0 = 30 s (GR-17)
-	// Backoff is how long a state write that found no store waits before it is tried
-	// again, and whether it is; nil = for half a minute in all (LS-22).
+	// Backoff returns the delay before a write to an unavailable store is retried, and whether to
+	// retry. If it is nil, writes are retried for about 30 seconds (LS-22).
 	Backoff func(attempt int) (time.Duration, bool)
 	Now     func() time.Time
 	NewID   func() string     // UUIDs
 	Events  func(apply.Event) // may be nil; must not block
-	// PlainSecrets lets runs record sensitive values as plain text, as a command line
-	// without key material does; without it a run that would is refused at its plan.
+	// PlainSecrets lets runs store sensitive values unencrypted, as the command line does without a
+	// key. Otherwise such a run is refused at plan time.
 	PlainSecrets bool
 }
 
@@ -43,7 +43,7 @@ type Source struct {
 	Text     string
 }
 
-// CompileOptions are all that a config may depend on beside its text.
+// CompileOptions holds everything besides its text that a config's evaluation may depend on.
 type CompileOptions struct {
 	Inputs map[string]any
 	Envs   []string // nil = every declared environment
@@ -56,30 +56,30 @@ type CompileOptions struct {
 	// Memory bounds the values that the evaluation makes, in bytes, freed ones
 	// included; 0 = 256 MiB. The heap grows to at most twice as much.
 	Memory int64
-	// Source is the tree of files that came with the config (package sourcetree has
-	// some); nil = none. The compilation keeps it for its apply.
+	// Source is the config's file tree (see package sourcetree), or nil. The compilation keeps it
+	// for the apply.
 	Source fs.FS
 }
 
-// PlanRequest is what a plan is made from.
+// PlanRequest holds the arguments of Plan.
 type PlanRequest struct {
 	Compilation *ir.Compilation
 	Snapshot    *state.Snapshot
 	Owner       model.Owner // model.Request.Owner of every node
 	OnFailure   string      // plan.OnFailureHalt
-	// Targets narrow the plan to what they match and to all that this depends on; Replace
-	// names what is replaced whatever it looks like. Both are patterns (engine.md GR-19).
-	// Environments are selected by CompileOptions.Envs.
+	// Targets and Replace are patterns (engine.md GR-19). Targets limits the plan to the matching
+	// nodes and their dependencies. Replace forces the matching nodes to be replaced. Environments
+	// are selected by CompileOptions.Envs.
 	Targets, Replace []string
 	Secrets          Secrets // nil = none
 	// SkipSecrets leaves every secret handle unresolved and unchecked; such a plan has no
 	// digest (cli.md 22).
 	SkipSecrets bool
-	// Policies judge beside those that the config and its types bind; nil = these alone.
+	// Policies, if set, are evaluated in addition to those bound by the config and its types.
 	Policies *policy.Set
 }
 
-// PlanDestroyRequest is what a destroy is planned from.
+// PlanDestroyRequest holds the arguments of PlanDestroy.
 type PlanDestroyRequest struct {
 	Snapshot *state.Snapshot
 	// Targets (patterns) and Envs (names) select recorded nodes, together with everything that
@@ -88,7 +88,7 @@ type PlanDestroyRequest struct {
 	Secrets       Secrets // nil = none
 }
 
-// ApplyRequest runs what is planned under the lock (engine.md 4.1).
+// ApplyRequest holds the arguments of Apply (engine.md 4.1).
 type ApplyRequest struct {
 	Place
 	Compilation *ir.Compilation
@@ -99,38 +99,38 @@ type ApplyRequest struct {
 	// As in PlanRequest.
 	Targets, Replace []string
 	Policies         *policy.Set
-	// Report asks for a report also when there is nothing to do, as a deploy gives one.
+	// Report requests a report even if there is nothing to do, as the deploy command needs.
 	Report bool
-	// Parallelism is how many nodes are at work at once; 0 = the engine's.
+	// Parallelism overrides Engine.Parallelism unless it is 0.
 	Parallelism int
-	// Retain is asked for the memory that outputs take (apply.Run.Retain); may be nil.
+	// Retain, if set, reserves memory for outputs; see apply.Run.Retain.
 	Retain func(ctx context.Context, bytes int64) error
-	// Events is told the events of this run, one at a time, as Engine.Events is those of all runs.
-	// It may be nil and must not block.
+	// Events receives the events of this run, one at a time, in addition to Engine.Events. It may
+	// be nil and must not block.
 	Events func(apply.Event)
 
-	// Plan is the plan that the caller made from the same arguments and showed. It decides
-	// whether the lock is taken; what runs is always planned again under the lock. If it is
-	// nil, or the state was written since, the engine makes it.
+	// Plan is the plan that the caller made from the same arguments and showed. It only decides
+	// whether the lock is taken; the run always plans again under the lock. If it is nil or the
+	// state has changed since, the engine computes it.
 	Plan *plan.Plan
-	// Expect is the changeset digest that must come out under the lock; another one
-	// is a PlanDriftError and nothing is called. "" expects nothing.
+	// Expect, if set, is the changeset digest that the plan made under the lock must have. A
+	// mismatch returns a PlanDriftError before any resource is changed.
 	Expect string
-	// Gate is asked under the lock before the first work of each phase; an error ends
-	// the run there (AP-25, AP-38). It sees the plan made under the lock. nil = no gate.
+	// Gate, if set, is called before each phase starts work, with the plan made under the lock. An
+	// error ends the run (AP-25, AP-38).
 	Gate func(ctx context.Context, phase apply.Phase, p *plan.Plan) error
 }
 
-// DestroyRequest deletes recorded nodes of a partition from state alone (RF-17): every
-// one, or what Targets match and what is recorded of Envs, with all that was recorded to
-// depend on it. A secret that no longer resolves counts as absent (EX-17).
+// DestroyRequest holds the arguments of Destroy, which works from the state alone (RF-17). Targets
+// and Envs select nodes together with their recorded dependents; if both are empty, all nodes are
+// deleted. A secret that no longer resolves counts as absent (EX-17).
 type DestroyRequest struct {
 	Place
 	Owner   model.Owner
 	Access  apply.Access
 	Targets []string
 	Envs    []string // names of environments
-	// Parallelism is how many nodes are at work at once; 0 = the engine's.
+	// Parallelism overrides Engine.Parallelism unless it is 0.
 	Parallelism int
 	Events      func(apply.Event) // as in ApplyRequest
 	Plan        *plan.Plan        // as in ApplyRequest
@@ -138,14 +138,14 @@ type DestroyRequest struct {
 	Gate        func(ctx context.Context, phase apply.Phase, p *plan.Plan) error
 }
 
-// RefreshRequest reads what a snapshot records (RF-1). With Write it records what it finds,
-// under the lock: of the rows of the snapshot, those that are still there (RF-6).
+// RefreshRequest holds the arguments of Refresh, which reads the resources in Snapshot (RF-1). With
+// Write, it takes the lock and records the results for those rows that still exist (RF-6).
 type RefreshRequest struct {
 	Place    // without Write only its Secrets and Stacks are used
 	Snapshot *state.Snapshot
 	Owner    model.Owner
 	Access   apply.Access
-	Source   fs.FS // what recorded resources of the config's files are compared with; nil = none
+	Source   fs.FS // the config's files, for resources copied from them; may be nil
 
 	Parallelism int // resources that are read at once; 0 = the engine's
 
@@ -155,9 +155,9 @@ type RefreshRequest struct {
 	SkipProviders []string
 }
 
-// ImportRequest takes resources that exist into the state (engine.md 5.2). Node is an id
-// or a pattern; ExternalID names the one resource that it stands for, where the type has
-// an id of its own, and IDField the field to put it on, if not the type's.
+// ImportRequest holds the arguments of Import (engine.md 5.2). Node is an id or a pattern.
+// ExternalID is the provider's id of a single resource, for types that have one. IDField overrides
+// the output that holds it.
 type ImportRequest struct {
 	Place       // a dry run takes no lock
 	Compilation *ir.Compilation
@@ -168,12 +168,12 @@ type ImportRequest struct {
 	ExternalID string
 	IDField    string
 	DryRun     bool
-	Force      bool // also what is recorded already
-	AllowDrift bool // also what is not as the config says
+	Force      bool // re-import nodes that are already recorded
+	AllowDrift bool // import resources that differ from the config
 }
 
-// Result is what a run did. Plan is the one made under the lock, or the one before it
-// where no lock was needed; Report is nil when an apply ended after its plan.
+// Result is the result of Apply or Destroy. Plan is the plan made under the lock, or the earlier
+// one if no lock was taken. Report is nil if the run ended after planning.
 type Result struct {
 	Plan   *plan.Plan
 	Report *apply.Report

@@ -12,13 +12,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// leftOutShare is how many evaluations those of all environments that are left out may
-// come to, in steps: a config may declare any number of environments.
+// leftOutShare limits the total steps for evaluating the excluded environments, as a multiple of
+// one evaluation's budget. A config may declare any number of environments.
 const leftOutShare = 8
 
-// leftOut evaluates a config for each environment that its compilation leaves out, and
-// remembers what they declare: a run plans twice. It is asked for before something is
-// deleted of which nobody recorded the environment (GR-25).
+// leftOut returns a function that evaluates the config for each excluded environment and collects
+// the declarations, or nil if none is excluded. Planning calls it before deleting a row that has no
+// recorded environment (GR-25). The result is cached, because a run plans twice.
 func (e *Engine) leftOut(source Source, options CompileOptions, c *ir.Compilation) func(context.Context) (*ir.Declared, error) {
 	var environments []string
 	for _, name := range c.EnvsDeclared {
@@ -33,7 +33,7 @@ func (e *Engine) leftOut(source Source, options CompileOptions, c *ir.Compilatio
 		options.Fuel = lang.DefaultFuel()
 	}
 	options.Fuel = min(options.Fuel, max(1, options.Fuel/int64(len(environments))*leftOutShare))
-	var one sync.Mutex // of several plans of one compilation
+	var one sync.Mutex // concurrent plans may share the compilation
 	var known *ir.Declared
 	return func(ctx context.Context) (*ir.Declared, error) {
 		one.Lock()
@@ -55,7 +55,7 @@ func (e *Engine) leftOut(source Source, options CompileOptions, c *ir.Compilatio
 	}
 }
 
-// excludedEnvError says why an environment was evaluated that nobody selected.
+// excludedEnvError adds to err an explanation of why an excluded environment was evaluated.
 func excludedEnvError(name string, err error) error {
 	typed, ok := errors.AsType[*model.Error](err)
 	if !ok {

@@ -8,13 +8,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
 )
 
-// dispatcher tells the engine's and the request's sink of one run, one event at a time: a lock is renewed
-// beside the work (EX-39). A sink that fails breaks nothing.
+// dispatcher delivers the events of one run to the engine's and the request's sinks. It serializes
+// them, because lock renewals run concurrently with the work (EX-39). A panic in a sink is ignored.
 type dispatcher struct {
 	engine *Engine
 	sinks  []func(apply.Event)
 	mu     sync.Mutex
-	lost   bool // the loss of the lock was told
+	lost   bool // lease.EventLost was delivered
 }
 
 func (e *Engine) newDispatcher(ofRequest func(apply.Event)) *dispatcher {
@@ -22,7 +22,7 @@ func (e *Engine) newDispatcher(ofRequest func(apply.Event)) *dispatcher {
 	return &dispatcher{engine: e, sinks: slices.DeleteFunc(sinks, func(sink func(apply.Event)) bool { return sink == nil })}
 }
 
-// events is the sink of a run, nil when nobody listens.
+// events returns the event callback for a run, or nil if there are no sinks.
 func (n *dispatcher) events() func(apply.Event) {
 	if len(n.sinks) == 0 {
 		return nil
@@ -49,7 +49,7 @@ func deliver(sink func(apply.Event), event apply.Event) {
 	sink(event)
 }
 
-// emitLock tells of a lock.
+// emitLock emits an event about the lock.
 func (n *dispatcher) emitLock(handle lease.Handle, phase string, detail map[string]any) {
 	if len(n.sinks) == 0 {
 		return
@@ -57,7 +57,7 @@ func (n *dispatcher) emitLock(handle lease.Handle, phase string, detail map[stri
 	n.emit(apply.Event{RunID: handle.Fence().Holder, At: n.engine.Now(), Phase: phase, Detail: detail})
 }
 
-// watchRenewals tells of every renewal of a lock that tells of them itself.
+// watchRenewals emits an event for each renewal, if handle implements lease.Observed.
 func (n *dispatcher) watchRenewals(handle lease.Handle) {
 	observed, ok := handle.(lease.Observed)
 	if !ok || len(n.sinks) == 0 {

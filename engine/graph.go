@@ -6,13 +6,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// Graph is the graph of a compilation; graph.Mermaid and graph.DOT give its texts,
-// package graph/draw a picture.
+// Graph returns the dependency graph of a compilation. graph.Mermaid and graph.DOT render it as
+// text, and package graph/draw as a picture.
 func (e *Engine) Graph(c *ir.Compilation) (*graph.Graph, error) {
 	return graph.Build(c.Document.Edges())
 }
 
-// Marks are what a plan is about to do, for a rendering of its graph.
+// Marks returns the planned action of each changing node, for rendering the graph.
 func Marks(p *plan.Plan) map[string]graph.Mark {
 	marks := map[string]graph.Mark{}
 	for i := range p.Changes {

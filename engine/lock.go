@@ -12,9 +12,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// withLock does work under a lock and is the only way to one: it tells that the lock was
-// taken, of its renewals, of its loss and of a release that failed (EX-39), and gives it
-// back whatever happens, unless a call may still be in flight (LS-10).
+// withLock runs work under the lock; the engine takes locks nowhere else. It emits events for
+// acquisition, renewals, loss and a failed release (EX-39). It always releases the lock, unless a
+// provider call may still be in flight (LS-10).
 func (e *Engine) withLock(ctx context.Context, locker lease.Locker, events func(apply.Event), work func(h *heldLock) error) error {
 	handle, err := locker.Acquire(ctx)
 	if err != nil {
@@ -29,7 +29,7 @@ func (e *Engine) withLock(ctx context.Context, locker lease.Locker, events func(
 	h.dispatcher.emitLock(h, lease.EventAcquire, map[string]any{"owner": h.Fence().Holder})
 	h.dispatcher.watchRenewals(handle)
 	err = work(h)
-	if lost := h.loss(); lost != nil { // the narrator drops it if the work has reported it already
+	if lost := h.loss(); lost != nil { // the dispatcher drops the event if work already emitted it
 		h.dispatcher.emitLock(h, lease.EventLost, map[string]any{"owner": h.Fence().Holder, "reason": lost.Error()})
 	}
 	if h.inFlight = h.abandoned; h.inFlight {
@@ -38,7 +38,7 @@ func (e *Engine) withLock(ctx context.Context, locker lease.Locker, events func(
 	return h.release(ctx, err)
 }
 
-// underLock does work with the state of a place as it is under its lock.
+// underLock takes the lock, loads the state and calls work with it.
 func (e *Engine) underLock(ctx context.Context, at Place, work func(h *heldLock, current *state.Snapshot) error) error {
 	return e.withLock(ctx, at.Locker, nil, func(h *heldLock) error {
 		current, err := at.Load(ctx)
@@ -49,16 +49,16 @@ func (e *Engine) underLock(ctx context.Context, at Place, work func(h *heldLock,
 	})
 }
 
-// heldLock is a lock while work is done under it.
+// heldLock is an acquired lock, for the duration of withLock.
 type heldLock struct {
 	lease.Handle
 	dispatcher *dispatcher
-	refused    error // by the fence of the store, before the guard knew of the loss
+	refused    error // a fenced write, which may reveal the loss before the lease does
 	abandoned  bool  // the work left a call that may still be in flight
 	inFlight   bool
 }
 
-// fenced notes a write that the fence refused: the lock is another's.
+// fenced returns err, and remembers it if it shows that another run holds the lock.
 func (h *heldLock) fenced(err error) error {
 	if model.IsKind(err, model.FencedWriteError) {
 		h.refused = err
@@ -66,7 +66,7 @@ func (h *heldLock) fenced(err error) error {
 	return err
 }
 
-// loss is why the lock is lost; nil while it is not.
+// loss returns the reason why the lock was lost, or nil if it is held.
 func (h *heldLock) loss() error {
 	if err := h.Check(); err != nil {
 		return err
@@ -74,11 +74,11 @@ func (h *heldLock) loss() error {
 	return h.refused
 }
 
-// releaseTimeout bounds the release of a lock; what is not released lapses.
+// releaseTimeout limits the release of a lock. An unreleased lock expires.
 const releaseTimeout = 15 * time.Second
 
-// release gives the lock back. A release that fails goes with the error of the work and never
-// replaces a result, for the lock ends by itself.
+// release releases the lock and returns err. A failed release is attached to err but never turns a
+// success into a failure, because the lock expires anyway.
 func (h *heldLock) release(ctx context.Context, err error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTimeout)
 	defer cancel()

@@ -8,25 +8,26 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// MoveRequest gives a recorded node another id. Where stack names are owned (ST-18), the caller
-// claims that of To first.
+// MoveRequest describes a change of a recorded node's id. If stack names have owners (ST-18), the
+// caller must first claim the stack name in To.
 type MoveRequest struct {
 	// Place needs Secrets if the node holds a secret handle, or a field that refers to it does.
 	Place    Place
 	From, To string
 	// Preview is the state that the move was decided on.
 	Preview *state.Snapshot
-	// Keep is given the state before it is changed; nil = no backup.
+	// Keep, if set, backs up the state before it is changed.
 	Keep KeepSnapshot
 }
 
-// PreviewMove is what MoveState would write, or the error of plan.NewMove. It takes no lock.
+// PreviewMove returns the move that MoveState would write, or the error of plan.NewMove. It takes no lock.
 func PreviewMove(ctx context.Context, req MoveRequest) (*plan.Move, error) {
 	return plan.NewMove(req.Preview, req.From, req.To, secretsForPlan(ctx, req.Place.Secrets))
 }
 
-// MoveState records a move in one write under the lock, and calls no provider. A state that was
-// written since the preview is a transient StateError: From may be another object by then.
+// MoveState records a move in one write under the lock, and calls no provider. It returns a
+// transient StateError if the state has changed since the preview, since From may now be another
+// object.
 func (e *Engine) MoveState(ctx context.Context, req MoveRequest) error {
 	move, err := PreviewMove(ctx, req)
 	if err != nil {

@@ -40,7 +40,7 @@ func (p Place) Load(ctx context.Context) (*state.Snapshot, error) {
 	return p.Store.Load(ctx, p.Partition)
 }
 
-// recordedOwner is the owner for provider calls that change nothing.
+// recordedOwner returns the owner for provider calls that change nothing.
 func recordedOwner(owner model.Owner, s *state.Snapshot) model.Owner {
 	if s != nil {
 		owner.Installation = cmp.Or(s.InstallationID, owner.Installation)
@@ -48,8 +48,8 @@ func recordedOwner(owner model.Owner, s *state.Snapshot) model.Owner {
 	return owner
 }
 
-// ensureOwner is the owner for provider calls that change resources. It is settled under the
-// lock, so that neither another first run nor a restore can change it afterwards.
+// ensureOwner returns the owner for provider calls that change resources. It runs under the lock,
+// so that neither a concurrent first run nor a restore can change the installation id afterwards.
 func (p Place) ensureOwner(ctx context.Context, owner model.Owner, fence model.Fence, newID func() string) (_ model.Owner, err error) {
 	if p.Identities != nil {
 		owner.Installation, err = p.Identities.EnsureInstallationID(ctx, p.Partition, fence, newID())

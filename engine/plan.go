@@ -11,9 +11,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// Plan compares a compilation with a snapshot and lets every provider look at what is
-// declared of its types. No provider is called otherwise, nothing is written. A plan that
-// would destroy what is protected is returned beside its error, to be shown (PL-1).
+// Plan compares a compilation with a snapshot. It writes nothing, and calls providers only to
+// validate their declared nodes. A plan that would destroy a protected node is returned together
+// with its error, so that it can be shown (PL-1).
 func (e *Engine) Plan(ctx context.Context, req PlanRequest) (*plan.Plan, error) {
 	if err := e.validate(ctx, req.Compilation.Document, recordedOwner(req.Owner, req.Snapshot), req.Compilation.Source); err != nil {
 		return nil, req.Compilation.Located(err)
@@ -41,8 +41,8 @@ func (e *Engine) Plan(ctx context.Context, req PlanRequest) (*plan.Plan, error) 
 	return p, req.Compilation.Located(err)
 }
 
-// PlanDestroy plans the deletion of recorded nodes, from state alone (RF-17). As with Plan,
-// a plan that would destroy what is protected is returned beside its error.
+// PlanDestroy plans the deletion of recorded nodes from the state alone (RF-17). As with Plan, a
+// refused plan is returned together with its error.
 func (e *Engine) PlanDestroy(ctx context.Context, req PlanDestroyRequest) (*plan.Plan, error) {
 	return plan.Destroy(plan.DestroyInput{
 		Snapshot: req.Snapshot, Schemas: e.Registry.Schemas(), Targets: req.Targets, Envs: req.Envs, Secrets: secretsForPlan(ctx, req.Secrets),
@@ -78,8 +78,8 @@ func (e *Engine) validate(ctx context.Context, doc *ir.Document, owner model.Own
 	return nil
 }
 
-// runnable refuses a plan that must not or cannot be run as it stands. It is asked
-// before the lock is taken, and again under it (engine.md 4.1).
+// runnable returns an error if the plan is blocked by a policy or unsupported. It is checked before
+// the lock is taken and again under it (engine.md 4.1).
 func runnable(p *plan.Plan) error {
 	if p.Blocked {
 		return model.Errorf(model.PolicyViolationError, model.ClassUser, "a mandatory policy objects to the plan: %s", objections(p))
@@ -87,7 +87,7 @@ func runnable(p *plan.Plan) error {
 	return p.Unsupported()
 }
 
-// objections are the first of them; the plan lists all.
+// objections formats the first few mandatory violations. The plan lists them all.
 func objections(p *plan.Plan) string {
 	var texts []string
 	for _, v := range p.Objections() {
@@ -96,8 +96,8 @@ func objections(p *plan.Plan) string {
 	return model.Listed(texts, "; ")
 }
 
-// checkDigest compares a plan with the digest that was approved. shown is the plan that
-// may have been approved; it makes the error say what differs.
+// checkDigest returns a PlanDriftError if digest is set and fresh has a different one. If shown is
+// the approved plan, the error lists the differences.
 func checkDigest(digest string, shown, fresh *plan.Plan) error {
 	if digest == "" {
 		return nil

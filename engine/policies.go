@@ -9,14 +9,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/policy"
 )
 
-// policyCheckerFunc is what plan asks of policies.
+// policyCheckerFunc adapts a function to plan.PolicyChecker.
 type policyCheckerFunc func(changes []*plan.Change, bindings []ir.PolicyBinding) (plan.PolicyVerdict, error)
 
 func (j policyCheckerFunc) Check(changes []*plan.Change, bindings []ir.PolicyBinding) (plan.PolicyVerdict, error) {
 	return j(changes, bindings)
 }
 
-// policies judge by what the config and the types bind and by the rules of the set.
+// policies returns a checker for the rules in set and the policies bound by the config and its types.
 func (e *Engine) policies(ctx context.Context, set *policy.Set) plan.PolicyChecker {
 	if set == nil {
 		set = new(policy.Set)
@@ -48,8 +48,8 @@ func (e *Engine) policies(ctx context.Context, set *policy.Set) plan.PolicyCheck
 	})
 }
 
-// policyChange is a change as policies see it. The old half that an interrupted replace left is
-// what the change takes away (EX-13).
+// policyChange converts c to the form that policies see. If c has no prior row, the old half of an
+// interrupted replace is its prior side (EX-13).
 func policyChange(c *plan.Change, schemas *model.Schemas) policy.Change {
 	out := policy.Change{
 		NodeID: c.NodeID, Type: model.TypeOf(c.NodeID), Action: string(c.Action),
@@ -68,7 +68,7 @@ func policyChange(c *plan.Change, schemas *model.Schemas) policy.Change {
 	return out
 }
 
-// present is a side that is there, even without properties.
+// present returns properties, or an empty map for nil, which would mean that the side is absent.
 func present(properties map[string]any) map[string]any {
 	if properties == nil {
 		return map[string]any{}

@@ -11,9 +11,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Refresh reads every recorded node and reports what differs. It writes nothing and takes
-// no lock unless the request says so (RF-1, RF-6). What could not be read is the error;
-// the rest is returned beside it.
+// Refresh reads every recorded resource and reports drift. It takes the lock and writes only if
+// req.Write is set (RF-1, RF-6). If some reads fail, it returns the other results together with the
+// error.
 func (e *Engine) Refresh(ctx context.Context, req RefreshRequest) (*apply.Drift, error) {
 	r := &apply.Refresh{
 		Provider: e.provider, Schemas: e.Registry.Schemas(), Access: req.Access, Stacks: req.Stacks, Source: req.Source,
@@ -34,8 +34,8 @@ func (e *Engine) Refresh(ctx context.Context, req RefreshRequest) (*apply.Drift,
 	return drift, err
 }
 
-// commonRows are the rows of now that before had as well: what vanished meanwhile is not
-// brought back, and what appeared is left for the next time (RF-6).
+// commonRows returns now restricted to the rows that are also in before. Rows deleted in between
+// are not restored, and new rows wait for the next refresh (RF-6).
 func commonRows(before, now *state.Snapshot) *state.Snapshot {
 	s := *now
 	s.Rows = make(map[string]*state.Row, len(now.Rows))
@@ -47,8 +47,8 @@ func commonRows(before, now *state.Snapshot) *state.Snapshot {
 	return &s
 }
 
-// Import records resources that exist and that the config declares. The report says what
-// became of each; one that was refused is no error.
+// Import records existing resources that the config declares. The report has the status of each; a
+// refused node is not an error.
 func (e *Engine) Import(ctx context.Context, req ImportRequest) (*apply.ImportReport, error) {
 	g, err := graph.Build(req.Compilation.Document.Edges())
 	if err != nil {
@@ -86,8 +86,8 @@ func (e *Engine) Importable(req ImportRequest, snapshot *state.Snapshot) []apply
 	return apply.Importable(req.Compilation.Document, e.Registry.Schemas(), snapshot)
 }
 
-// importRequests are the nodes that a request means. An id that nothing declares is
-// answered like any other; an external id stands for one node only.
+// importRequests expands req.Node into one request per node. An undeclared id is kept, so that the
+// report can explain it. An external id requires a single match.
 func importRequests(req ImportRequest, g *graph.Graph) ([]apply.ImportRequest, error) {
 	ids, err := graph.Select([]string{req.Node}, g.IDs())
 	if model.IsKind(err, model.TargetError) && isNodeID(req.Node) {
@@ -112,7 +112,7 @@ func isNodeID(pattern string) bool {
 	return model.LocalName(pattern) != "" && model.TypeOf(pattern) != "" && !slices.ContainsFunc([]rune(pattern), func(r rune) bool { return r == '*' || r == '?' || r == '[' })
 }
 
-// withRecord does work under the lock, over the state as it is under it.
+// withRecord takes the lock and calls work with a Record and the current state.
 func (e *Engine) withRecord(ctx context.Context, at Place, work func(record *apply.Record, now *state.Snapshot) error) error {
 	return e.underLock(ctx, at, func(h *heldLock, now *state.Snapshot) error {
 		return h.fenced(work(&apply.Record{

@@ -9,22 +9,24 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// What is sealed is bound to its partition, row and field, and opens nowhere else (SC-11).
-// State that is brought to another partition is sealed anew, and so is what a release
-// wrote that bound nothing.
+// A sealed value is bound to its partition, row and field, and cannot be decrypted elsewhere
+// (SC-11). It must be sealed again when state moves to another partition, or comes from a release
+// that did not bind values.
 
-// ImportSecrets make ours what release 0.3 wrote of secrets. They never make a key.
+// ImportSecrets converts the sealed values and digests of release 0.3. It never creates a key.
 type ImportSecrets interface {
-	// Adopt is v with what is sealed in it sealed as this release does.
+	// Adopt returns v with its sealed values converted to the current format.
 	Adopt(v any, owner, field string) (any, error)
 	// AdoptDigest marks a digest as one that may have been made without a key.
 	AdoptDigest(digest string) string
 }
 
-// Imported makes state of release 0.3 ours as far as secrets go, in place (ST-22, ST-23):
-// the option Imported of the stores, and to be called on a snapshot of version 1 before it
-// is restored. A sealed value that does not open is an error: it would never open again.
-// newID makes the uid of a row that has none, which what is sealed is bound to.
+// Imported returns a function that converts the secrets in a snapshot of release 0.3 in place
+// (ST-22, ST-23). Pass it as a store's Imported option, and call it on a version 1 snapshot before
+// restoring that.
+//
+// A value that cannot be decrypted is an error, since it would be lost for good. newID supplies
+// missing row uids, to which sealed values are bound.
 func Imported(s ImportSecrets, newID func() string) func(context.Context, *state.Snapshot) error {
 	return func(_ context.Context, snapshot *state.Snapshot) error {
 		for _, row := range snapshot.Halves() {
@@ -39,9 +41,8 @@ func Imported(s ImportSecrets, newID func() string) func(context.Context, *state
 	}
 }
 
-// resealFor is the snapshot with what is sealed in it bound to the partition that it is
-// brought to. It is run under the lock of that partition. Within one partition it is as it
-// was, for which no key is needed.
+// resealFor returns a copy of s with its sealed values bound to the destination partition, whose
+// lock must be held. If the partitions are the same, it returns s and needs no key.
 func (e *Engine) resealFor(s *state.Snapshot, from, to Place) (*state.Snapshot, error) {
 	if from.Partition == to.Partition {
 		return s, nil
@@ -69,7 +70,7 @@ func unsealable(from, to Place) error {
 		"it is sealed for %s, and there is no key to open it and to seal it for %s; provide the install keys of both", from.Label, to.Label)
 }
 
-// resealOutputs gives all outputs of a snapshot to reseal, in place, with what they are bound to.
+// resealOutputs replaces every node output and stack output in s with the result of reseal.
 func resealOutputs(s *state.Snapshot, reseal func(v any, owner, field string) (any, error)) error {
 	for _, row := range s.Halves() {
 		for _, field := range slices.Sorted(maps.Keys(row.Outputs)) {

@@ -29,7 +29,7 @@ type Secrets interface {
 	Reseal(v any, owner, field string, seal func(v any, owner, field string) (any, error)) (any, error)
 }
 
-// secretsForPlan is what planning uses of secrets; nil = none.
+// secretsForPlan adapts s, which may be nil, for package plan.
 func secretsForPlan(ctx context.Context, s Secrets) plan.Secrets {
 	if s == nil {
 		return plan.Secrets{}
@@ -40,7 +40,7 @@ func secretsForPlan(ctx context.Context, s Secrets) plan.Secrets {
 	}
 }
 
-// secretsForRun is what a run uses of secrets; nil = none.
+// secretsForRun adapts s, which may be nil, for package apply.
 func secretsForRun(s Secrets) apply.Secrets {
 	if s == nil {
 		return apply.Secrets{}

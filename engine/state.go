@@ -11,14 +11,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// KeepSnapshot keeps a snapshot that is taken under the lock; an error ends what it was
-// taken for before anything is written.
+// KeepSnapshot saves a backup that was taken under the lock. An error aborts the operation before
+// anything is written.
 type KeepSnapshot func(ctx context.Context, s *state.Snapshot) error
 
-// RecordedNode is what a listing says of a row (RF-21).
+// RecordedNode summarizes a row for ListState (RF-21).
 type RecordedNode struct {
 	ID, Type, Provider, Status string
-	Drifted                    bool // the next plan cannot skip it
+	Drifted                    bool // the row is poisoned, so the next plan cannot skip it
 	Dependencies               []string
 }
 
@@ -33,7 +33,7 @@ func ListState(s *state.Snapshot) []RecordedNode {
 	return list
 }
 
-// ShowState is one recorded row. Its sealed outputs are sealed.
+// ShowState returns one row, without decrypting its outputs.
 func ShowState(s *state.Snapshot, id string) (*state.Row, error) {
 	if row := allRows(s)[id]; row != nil {
 		return row, nil
@@ -41,8 +41,7 @@ func ShowState(s *state.Snapshot, id string) (*state.Row, error) {
 	return nil, unknownNodes([]string{id})
 }
 
-// allRows is everything that is recorded, the old half of a replace under the id that
-// plans show it by.
+// allRows returns the rows and the old halves of unfinished replaces, under the ids that plans show.
 func allRows(s *state.Snapshot) map[string]*state.Row {
 	rows := maps.Clone(s.Rows)
 	if rows == nil {
@@ -68,8 +67,8 @@ func quoted(ids []string) string {
 	return model.Listed(shown, ", ")
 }
 
-// RemovableState is what a removal of these ids would forget. Ids that are not recorded
-// are refused, all of them named, and so are guarded ones without force (RF-22).
+// RemovableState returns the rows that RemoveState would remove. It returns an error that lists the
+// unknown ids or, unless force is set, those with prevent_destroy (RF-22).
 func RemovableState(s *state.Snapshot, ids []string, force bool) ([]*state.Row, error) {
 	rows := allRows(s)
 	var found []*state.Row
@@ -95,9 +94,9 @@ func RemovableState(s *state.Snapshot, ids []string, force bool) ([]*state.Row, 
 	return found, nil
 }
 
-// RemoveState forgets recorded nodes and calls no provider: what they stand for stays and
-// would be made again. preview is the state that the removal was shown for. With keep, the
-// whole state is kept first, and a state that gained a row since is refused (RF-22).
+// RemoveState removes rows without calling a provider. The resources remain, and a later apply
+// would try to create them again. preview is the state that the user was shown. If keep is set, it
+// receives a backup first, and the removal fails if rows were added since preview (RF-22).
 func (e *Engine) RemoveState(ctx context.Context, at Place, preview *state.Snapshot, ids []string, force bool, keep KeepSnapshot) error {
 	if _, err := RemovableState(preview, ids, force); err != nil {
 		return err
@@ -126,7 +125,7 @@ func (e *Engine) RemoveState(ctx context.Context, at Place, preview *state.Snaps
 	})
 }
 
-// refuseNewRows refuses a state that has rows which it had not when it was looked at.
+// refuseNewRows returns an error if now has rows that before lacks.
 func refuseNewRows(at Place, before, now *state.Snapshot) error {
 	had := allRows(before)
 	var gained []string
@@ -150,16 +149,15 @@ func (e *Engine) commitState(ctx context.Context, at Place, h *heldLock, batch s
 	return h.fenced(at.Store.Commit(ctx, at.Partition, h.Fence(), batch))
 }
 
-// HoldSelection says which locks are meant: every one, those of an owner, or those that
-// cover a node.
+// HoldSelection selects locks: all, those of an owner, or those that cover given nodes.
 type HoldSelection struct {
 	All   bool
 	Owner string
 	Nodes []string
 }
 
-// SelectHolds is what a selection matches. One that matches nothing is an error; an empty
-// one selects nothing (RF-26).
+// SelectHolds returns the holds that match. An empty selection returns none; any other selection
+// without a match is an error (RF-26).
 func SelectHolds(holds []state.Hold, by HoldSelection) ([]state.Hold, error) {
 	if !by.All && by.Owner == "" && len(by.Nodes) == 0 {
 		return nil, nil
@@ -177,9 +175,8 @@ func SelectHolds(holds []state.Hold, by HoldSelection) ([]state.Hold, error) {
 	return selected, nil
 }
 
-// BreakHolds breaks the locks of the selected holders, and no other that came meanwhile,
-// and reports how many of the selected holds are gone by that. The run of a broken lock
-// writes nothing any more.
+// BreakHolds breaks the locks of the selected holders, leaving any newer holder alone, and returns
+// how many of the selected holds it removed. A run whose lock is broken can no longer write.
 func BreakHolds(ctx context.Context, locks state.Locks, partition string, selected []state.Hold) (broken int, err error) {
 	held := map[string]int{}
 	for _, h := range selected {
@@ -197,13 +194,13 @@ func BreakHolds(ctx context.Context, locks state.Locks, partition string, select
 	return broken, nil
 }
 
-// StateChecker is a store that can say how it is.
+// StateChecker is a store with health checks.
 type StateChecker interface {
 	Checks(ctx context.Context) []state.Check
 }
 
-// CheckState looks at everything, and reports whether nothing failed (RF-27). further are
-// checks of what is beside the store, such as the secrets.
+// CheckState runs the store's health checks and reports whether none failed (RF-27). further holds
+// the results of other checks, such as those of secrets.
 func CheckState(ctx context.Context, store StateChecker, further ...state.Check) (checks []state.Check, ok bool) {
 	checks = append(store.Checks(ctx), further...)
 	failed := slices.ContainsFunc(checks, func(c state.Check) bool { return c.Status == state.CheckFail })

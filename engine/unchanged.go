@@ -18,17 +18,15 @@ type UnchangedRequest struct {
 	Owner       model.Owner // as in PlanRequest
 }
 
-// Unchanged reports whether it is known that a plan of the whole compilation has nothing
-// to do and nothing to say: one indexed query, no state read. It is for a process that
-// forgot what it did, and may keep the serial for the next time; false only means that
-// somebody has to plan.
+// Unchanged reports whether a plan of the whole compilation is known to have no changes and no
+// warnings. It costs one indexed query and loads no state, which suits a process that has just
+// restarted. The caller may cache the returned serial. false only means that a plan is needed.
 //
-// What makes true safe: a plan depends on the compilation, the schemas of the providers,
-// what the partition records, and secrets. Remember marked the partition after a plan that
-// was empty; the mark is a digest of all that a plan takes from the compilation (markOf), the
-// store takes it away with the next write, and a compilation whose plan depends on
-// anything else never has one. Providers are asked, as before every plan, whether they
-// accept what is declared. Policies judge what a plan would do, and it does nothing.
+// A true result is safe because a plan depends only on the compilation, the provider schemas, the
+// state and secrets. Remember stores a mark after an empty plan. The mark digests everything that a
+// plan reads from the compilation (see markOf), and the store clears it on the next write. A
+// compilation whose plan depends on anything else never gets a mark. Providers still validate the
+// nodes, as before every plan. Policies need not run, since they check only changes.
 func (e *Engine) Unchanged(ctx context.Context, req UnchangedRequest) (serial int64, unchanged bool, err error) {
 	mark, err := e.markOf(req.Compilation, req.Owner)
 	if err != nil || mark == "" {
@@ -44,9 +42,8 @@ func (e *Engine) Unchanged(ctx context.Context, req UnchangedRequest) (serial in
 	return serial, true, nil
 }
 
-// Remember marks a partition as what the plan found, if it is what Unchanged may answer
-// true for: a plan of everything that has nothing to do and nothing to say. Any other plan
-// leaves the partition as it is. The plan may be of a snapshot that is not the newest.
+// Remember marks the partition for Unchanged if p is an untargeted plan without changes or
+// warnings, and does nothing otherwise. It is safe to pass a plan of an outdated snapshot.
 func (e *Engine) Remember(ctx context.Context, partition string, store state.Marks, owner model.Owner, p *plan.Plan) error {
 	if !isEmptyPlan(p) {
 		return nil
@@ -58,20 +55,19 @@ func (e *Engine) Remember(ctx context.Context, partition string, store state.Mar
 	return store.Mark(ctx, partition, p.Snapshot.Serial, mark)
 }
 
-// isEmptyPlan reports whether nothing at all comes of a plan of everything.
+// isEmptyPlan reports whether p is an untargeted plan with nothing to apply or report.
 func isEmptyPlan(p *plan.Plan) bool {
 	return p.Compilation != nil && len(p.Targets)+len(p.Replace) == 0 && !p.SecretsSkipped &&
 		!p.ReadsExcluded && p.Refused == nil && !p.Blocked && len(p.Violations)+len(p.Warnings)+len(p.OutputDrift) == 0 &&
 		!p.Runs() && p.Moves == nil && len(p.Outputs.Unresolved) == 0
 }
 
-// markFormat is part of every mark. Whoever changes what a plan makes of the same config
-// and the same state counts it up: what an older release found out is worth nothing then.
+// markFormat is part of every mark. Increment it whenever the same config and state may give a
+// different plan, to invalidate the marks of older releases.
 const markFormat = 2
 
-// markOf is the digest of all that a plan takes from a compilation; "" when a plan depends
-// on more than that and the state: on a secret, on what another Stack put out, on what a
-// data source reads, on whether values are sealed, and with which key.
+// markOf returns the digest of everything that a plan reads from a compilation. It returns "" if
+// the plan also depends on a secret, another Stack's output, a data source or the sealing key.
 func (e *Engine) markOf(c *ir.Compilation, owner model.Owner) (string, error) {
 	for i := range c.Document.Nodes {
 		if !e.selfContained(&c.Document.Nodes[i]) {
@@ -85,7 +81,7 @@ func (e *Engine) markOf(c *ir.Compilation, owner model.Owner) (string, error) {
 		}
 		outputs = append(outputs, []any{o.Key, o.Value, o.Environment})
 	}
-	for i := range c.Document.Nodes { // what the hash of the document leaves out
+	for i := range c.Document.Nodes { // attributes that the document's hash omits
 		if n := &c.Document.Nodes[i]; len(n.DependsOn)+len(n.Aliases)+len(n.Environment) > 0 {
 			edges = append(edges, []any{n.ID, list(n.DependsOn), list(n.Aliases), n.Environment})
 		}
@@ -98,7 +94,7 @@ func (e *Engine) markOf(c *ir.Compilation, owner model.Owner) (string, error) {
 	for provider, version := range c.Pins {
 		pins[provider] = version
 	}
-	// Not the canonical form, which takes 1 and 1.0 for one.
+	// Canonical JSON would not distinguish 1 from 1.0.
 	text, err := model.EncodeJSON(map[string]any{
 		"format": int64(markFormat), "document": c.Hash, "edges": edges, "outputs": outputs, "policies": policies,
 		"inputs": orNone(c.Inputs), "declared": list(c.EnvsDeclared), "selected": list(c.EnvsSelected), "pins": pins,

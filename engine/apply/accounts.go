@@ -10,8 +10,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// chooseAccount never falls back to the default for an alias or a region that is recorded and
-// does not resolve: the resource would be missing there, and its row be dropped.
+// chooseAccount sets the account and region of request. A recorded alias or region that no longer
+// resolves is an error: under the default one the resource would appear missing, and its row would
+// be dropped.
 func chooseAccount(accounts map[string]model.Account, row *state.Row, request *model.Request) error {
 	for _, field := range []string{model.AliasField, model.RegionField} {
 		if _, known := request.Inputs[field]; !known && row.Properties[field] != nil {

@@ -9,9 +9,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// create makes a node that has no confirmed row (EX-9). What an interrupted create of
-// another identity may have left is destroyed first; one of the same identity is
-// repeated with the same attempt.
+// create creates a node that has no confirmed row (EX-9). An interrupted create with the same
+// identity is retried with the same attempt. If the identity differs, its object is destroyed
+// first.
 func (t *task) create(ctx context.Context, c *plan.Change) error {
 	inputs, row, err := t.prepare(c)
 	if err != nil {
@@ -21,7 +21,7 @@ func (t *task) create(ctx context.Context, c *plan.Change) error {
 	return t.done(row, err, &t.ledger.report.Created, undo{kind: undoCreated, node: c.Desired})
 }
 
-// createOver makes a node over what an earlier try of it left, if any.
+// createOver creates a node. left is the row of an earlier, unconfirmed create, or nil.
 func (t *task) createOver(ctx context.Context, row *state.Row, inputs map[string]any, left *state.Row) error {
 	if left != nil && t.resolver.cannotResume(left, row, inputs) {
 		if err := t.caller.deletable(left); err != nil {
@@ -35,8 +35,7 @@ func (t *task) createOver(ctx context.Context, row *state.Row, inputs map[string
 	return t.caller.create(ctx, row, inputs, left, writtenAhead)
 }
 
-// replace destroys the recorded half of a node and makes it anew, in the order that the
-// plan says.
+// replace destroys and recreates a node, in the order that the plan specifies.
 func (t *task) replace(ctx context.Context, c *plan.Change) error {
 	inputs, row, err := t.prepare(c)
 	if err != nil {
@@ -45,7 +44,7 @@ func (t *task) replace(ctx context.Context, c *plan.Change) error {
 	return t.replaceWith(ctx, c, inputs, row)
 }
 
-// replaceWith runs a replace whose inputs and next row are there.
+// replaceWith is like replace, with the inputs and the next row already prepared.
 func (t *task) replaceWith(ctx context.Context, c *plan.Change, inputs map[string]any, row *state.Row) error {
 	if t.ledger.early[c.NodeID] == nil {
 		if err := t.caller.deletable(oldHalf(c)); err != nil {
@@ -69,8 +68,8 @@ func (t *task) replaceWith(ctx context.Context, c *plan.Change, inputs map[strin
 	return t.done(row, err, &t.ledger.report.Replaced, undo{kind: undoReplaced, prior: c.Prior, node: c.Desired})
 }
 
-// replaceEarly makes the new half of a replace whose old one went in phase 0; that has an
-// undo of its own.
+// replaceEarly creates the new half of a replace whose old half was destroyed in phase 0. That
+// destroy has its own undo.
 func (t *task) replaceEarly(ctx context.Context, c *plan.Change, inputs map[string]any, row *state.Row) error {
 	ahead := t.ledger.early[c.NodeID]
 	var err error
@@ -82,8 +81,7 @@ func (t *task) replaceEarly(ctx context.Context, c *plan.Change, inputs map[stri
 	return t.done(row, err, &t.ledger.report.Replaced, undo{kind: undoCreated, node: c.Desired})
 }
 
-// resumeReplace goes on with a destroy-first replace that an earlier run began, from its entry
-// (EX-13).
+// resumeReplace completes an interrupted replace from its pending destroy, destroying first (EX-13).
 func (t *task) resumeReplace(ctx context.Context, c *plan.Change, inputs map[string]any, row *state.Row) error {
 	primary, entry := t.plan.Snapshot.Rows[c.NodeID], t.plan.Snapshot.Pending[c.NodeID]
 	var err error
@@ -100,8 +98,8 @@ func (t *task) resumeReplace(ctx context.Context, c *plan.Change, inputs map[str
 	return t.done(row, err, &t.ledger.report.Replaced, undo{kind: undoReplaced, prior: entry.Row, node: c.Desired})
 }
 
-// oldHalf is what a replace takes away: of one that an earlier run began, what its entry
-// keeps (EX-13).
+// oldHalf returns the row that a replace destroys: that of the pending destroy for an interrupted
+// replace, and Prior otherwise (EX-13).
 func oldHalf(c *plan.Change) *state.Row {
 	if c.PendingDestroy != nil {
 		return c.PendingDestroy.Row
@@ -109,8 +107,8 @@ func oldHalf(c *plan.Change) *state.Row {
 	return c.Prior
 }
 
-// destroyThenCreate records the old half beside the new row in one write, then destroys the one
-// and makes the other (EX-11).
+// destroyThenCreate records the pending destroy and the new row in one write, then destroys the old
+// object and creates the new one (EX-11).
 func (t *task) destroyThenCreate(ctx context.Context, row *state.Row, inputs map[string]any, old *state.Row) error {
 	row.Status, row.Attempt = state.StatusCreating, t.NewID()
 	entry := &state.PendingDestroy{NodeID: row.ID, Row: old, Mode: state.DestroyBeforeCreate}
@@ -123,8 +121,8 @@ func (t *task) destroyThenCreate(ctx context.Context, row *state.Row, inputs map
 	return withDeletedHint(t.caller.create(ctx, row, inputs, nil, notWrittenAhead), old)
 }
 
-// withDeletedHint is the error of a create whose old half was deleted before it, with what that
-// means: nothing stands for the node until it is made again. nil stays nil (EX-11).
+// withDeletedHint adds to the error of a create a hint that the old object is already deleted
+// (EX-11). It returns nil if err is nil.
 func withDeletedHint(err error, old *state.Row) error {
 	if err == nil || old.Kind == model.KindData {
 		return err
@@ -132,7 +130,7 @@ func withDeletedHint(err error, old *state.Row) error {
 	return withHint(err, "the old object of "+old.ID+" is deleted already; the next apply makes the node again")
 }
 
-// withHint is an error with a hint behind those that it has.
+// withHint returns a copy of err with hint appended to its hints.
 func withHint(err error, hint string) *model.Error {
 	e := *asError(err)
 	if e.Hint != "" {
@@ -142,7 +140,7 @@ func withHint(err error, hint string) *model.Error {
 	return &e
 }
 
-// update changes a node in place; the outputs are laid over the recorded ones (EX-10).
+// update changes a node in place and merges the returned outputs into the recorded ones (EX-10).
 func (t *task) update(ctx context.Context, c *plan.Change) error {
 	inputs, row, err := t.resolved(c)
 	if err != nil {
@@ -157,8 +155,8 @@ func (t *task) update(ctx context.Context, c *plan.Change) error {
 	return t.updateWith(ctx, c, inputs, row)
 }
 
-// putOff leaves a node and its mark as they are, at the address that it has: the next plan
-// shows the replace that it needs, which nobody has seen in this one.
+// putOff skips an update that turns out to need a replace, which the reviewed plan did not show.
+// The node keeps its address and its poisoned row, so the next plan shows the replace.
 func (t *task) putOff(c *plan.Change) error {
 	if err := t.addresses.claim(c, t.resolver.inputsOf(c.Prior)); err != nil {
 		return err
@@ -170,9 +168,9 @@ func (t *task) putOff(c *plan.Change) error {
 	return nil
 }
 
-// updateWith poisons the row before the call: if the run dies and the config goes back to
-// what the row recorded, the next plan updates again instead of taking the node for
-// unchanged. The write proves the fence as well (EX-18).
+// updateWith runs an update. It poisons the row before the call, so that if the run crashes and the
+// config is reverted, the next plan still updates the node. That write also verifies the fence
+// (EX-18).
 func (t *task) updateWith(ctx context.Context, c *plan.Change, inputs map[string]any, row *state.Row) error {
 	if field := t.resolver.movedIgnored(c, row, inputs); field != "" {
 		return failed(model.Errorf(model.ProviderError, model.ClassUser,
@@ -198,9 +196,8 @@ func (t *task) updateWith(ctx context.Context, c *plan.Change, inputs map[string
 	return t.done(row, nil, &t.ledger.report.Updated, undo{kind: undoUpdated, prior: c.Prior, node: c.Desired})
 }
 
-// recordFailedUpdate records what a failed update leaves: the row as it was, so that the next
-// plan updates again, with the outputs that came back. One that was cut short stays
-// poisoned, for nobody knows what it did.
+// recordFailedUpdate restores the prior row, with any returned outputs, so that the next plan
+// retries the update. If the call was cancelled its effect is unknown, and the row stays poisoned.
 func (t *task) recordFailedUpdate(ctx context.Context, failure error, prior *state.Row, outputs map[string]any) error {
 	row := *prior
 	row.Outputs = outputs
@@ -210,8 +207,8 @@ func (t *task) recordFailedUpdate(ctx context.Context, failure error, prior *sta
 	return t.journal.commitAfterFailure(failure, state.Batch{PutRows: []*state.Row{&row}})
 }
 
-// done makes the outputs of a node known, notes how to undo it, reports it and confirms
-// its row, in this order (EX-9, EX-14). Nothing happens when err is set.
+// done publishes a node's outputs, registers its undo, adds it to list and confirms its row, in
+// that order (EX-9, EX-14). If err is not nil, done only returns it.
 func (t *task) done(row *state.Row, err error, list *[]string, u undo) error {
 	if err != nil {
 		return err

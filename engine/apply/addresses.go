@@ -8,16 +8,17 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// addresses keeps two nodes from standing for one object, where planning could not see it
-// because the address comes from a reference.
+// addresses prevents two nodes from managing the same object. It catches the cases that planning
+// cannot, where the address comes from a reference.
 type addresses struct {
 	schemas *model.Schemas
 
 	mu     sync.Mutex
-	owners map[string]string // type and address of an object → the node that keeps or made it
+	owners map[string]string // type and address of an object → id of the node that manages it
 }
 
-// claim takes the address that a node has with these inputs, unless another one has it.
+// claim reserves the address that the node has with these inputs. It returns an error if another
+// node holds it.
 func (a *addresses) claim(c *plan.Change, inputs map[string]any) error {
 	n := c.Desired
 	other := a.own(n.ID, n.Type, inputs)
@@ -30,7 +31,8 @@ func (a *addresses) claim(c *plan.Change, inputs map[string]any) error {
 	return e
 }
 
-// own notes that a node is an object, and says which other node is the same one already.
+// own registers id as the owner of the object that inputs address. If another node already owns it,
+// own returns that node's id instead.
 func (a *addresses) own(id, resourceType string, inputs map[string]any) (other string) {
 	schema := a.schemas.Type(resourceType)
 	if schema == nil {
@@ -49,8 +51,8 @@ func (a *addresses) own(id, resourceType string, inputs map[string]any) (other s
 	return ""
 }
 
-// shared refuses to destroy a half whose object another node owns by now. Planning
-// refuses it where the address is written out; here it is found behind a reference.
+// shared returns an error if another node now owns the row's object, which must then not be
+// destroyed. Planning makes the same check for literal addresses.
 func (a *addresses) shared(row *state.Row, inputs map[string]any) error {
 	address, known := a.schemas.Type(row.Type).ObjectAddress(inputs)
 	if !known {

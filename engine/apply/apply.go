@@ -6,13 +6,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Provider is what apply asks of a provider; see model.Provider.
+// Provider is the part of model.Provider that this package uses.
 type Provider interface {
 	Open(ctx context.Context, settings model.Settings, credentials model.Credentials, owner model.Owner) (*model.Session, error)
 }
 
-// Access gives the settings and credentials with which a run opens a provider. It is asked
-// once, and only for providers that the run calls. nil gives none of either.
+// Access returns the settings and credentials for opening a provider. It is called once for each
+// provider that the run uses. A nil Access supplies neither.
 type Access func(ctx context.Context, provider string) (model.Settings, model.Credentials, error)
 
 // Phase is a part of a run that ends before the next begins (engine.md 4.2).
@@ -26,8 +26,8 @@ const (
 	PhaseOutputs Phase = "3"  // outputs
 )
 
-// Report is what a run did; it is returned beside an error as well (EX-34). Lists are
-// in completion order.
+// Report describes what a run did. It is returned even if the run fails (EX-34). Lists are in
+// completion order.
 type Report struct {
 	Created    []string          `json:"created"`
 	Updated    []string          `json:"updated"`
@@ -36,8 +36,8 @@ type Report struct {
 	Noop       []string          `json:"noop"`
 	StateOnly  []string          `json:"state_only"`
 	Downgraded map[string]string `json:"downgraded"`
-	// PutOff are nodes that stay as they are although an update was planned, and why: each is
-	// among Noop, and the next plan shows what it needs.
+	// PutOff holds, by node id, the reason why a planned update was postponed. These nodes are also
+	// in Noop, and the next plan shows the change that they need.
 	PutOff           map[string]string `json:"put_off,omitempty"`
 	RolledBack       []string          `json:"rolled_back"`
 	RollbackFailed   map[string]string `json:"rollback_failed"`
@@ -47,12 +47,12 @@ type Report struct {
 	Outputs          map[string]any    `json:"outputs"`
 	SensitiveOutputs []string          `json:"-"`
 	Abandoned        []string          `json:"-"`
-	// Late are nodes that may have been changed after the lock was lost, over what another
-	// run made: their calls were under way then.
+	// Late lists the nodes whose calls were in flight when the lock was lost. Those calls may have
+	// overwritten another run's changes.
 	Late []string `json:"late,omitempty"`
 }
 
-// NewReport is a report of nothing, with no list and no map that is nil.
+// NewReport returns an empty report whose lists and maps encode as empty, not as null.
 func NewReport() *Report {
 	return &Report{
 		Created: []string{}, Updated: []string{}, Replaced: []string{}, Deleted: []string{}, Noop: []string{}, StateOnly: []string{},

@@ -13,8 +13,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// caller is the only way from a run to a provider. It passes the gate before each call, bounds
-// the call, and types what comes back.
+// caller makes all mutating provider calls of a run. It checks the lock before each call, enforces
+// timeouts and converts errors to *model.Error.
 type caller struct {
 	*Run
 	plan      *plan.Plan
@@ -27,29 +27,29 @@ type caller struct {
 	sessions  *sessions
 }
 
-// Whether the write right before a call, with nothing in between, has proved the right to
-// it.
+// Values of the proved parameter, which says whether a write immediately before the call has
+// already verified the fence.
 const (
 	writtenAhead    = true
 	notWrittenAhead = false
 )
 
-// errNodeTimeout cuts the work of a node that takes too long.
+// errNodeTimeout is the cancellation cause when a node exceeds NodeTimeout.
 var errNodeTimeout = errors.New("node timeout")
 
-// changing is an operation that changes the world.
+// changing is a provider operation that mutates a resource.
 type changing func(p model.Operations, ctx context.Context, r *model.Request) (model.Outputs, error)
 
-// deleting is a delete as a changing operation.
+// deleting adapts Operations.Delete to the type changing.
 //
 //nolint:revive // the provider comes first, as in the expression of a method
 func deleting(p model.Operations, ctx context.Context, r *model.Request) (model.Outputs, error) {
 	return nil, p.Delete(ctx, r)
 }
 
-// mutate makes one changing call, with the guard right before it (EX-18), and in it: the
-// provider may wait as well. What comes back can be stored; outputs beside an error are
-// partial.
+// mutate makes one mutating call. It checks the lock just before the call (EX-18) and gives the
+// provider a guard, so that it can check again after waiting. The returned outputs are storable; if
+// there is also an error, they are partial.
 func (cl *caller) mutate(ctx context.Context, op string, row *state.Row, proved bool, request *model.Request, call changing) (model.Outputs, error) {
 	operations, err := cl.sessions.route(ctx, op, row, request)
 	if err != nil {
@@ -80,10 +80,10 @@ func (cl *caller) mutate(ctx context.Context, op string, row *state.Row, proved 
 	return clean, err
 }
 
-// maxProgress bounds what a provider reports of a call.
+// maxProgress limits the length of a provider's progress message.
 const maxProgress = 512
 
-// progress turns what a provider reports into events, as long as its call lasts.
+// progress returns a callback that emits a provider's progress messages as events until the call ends.
 func (cl *caller) progress(call context.Context, op, id string) func(string) {
 	return func(message string) {
 		if call.Err() == nil {
@@ -93,9 +93,9 @@ func (cl *caller) progress(call context.Context, op, id string) func(string) {
 	}
 }
 
-// checkFence is the gate before a mutation: the fence, with all that the store looks at beside
-// it, unless a write-ahead has just proved it, and last the guard of the lock, for the store
-// may have taken its time (EX-18).
+// checkFence verifies that the run may still mutate resources (EX-18). Unless a write-ahead has
+// just done so, it has the store check the fence and its other write conditions. The lease is
+// checked last, because the store may be slow.
 func (cl *caller) checkFence(proved bool) error {
 	if !proved {
 		if err := cl.journal.probe(); err != nil {
@@ -105,8 +105,8 @@ func (cl *caller) checkFence(proved bool) error {
 	return cl.control.check()
 }
 
-// guard is what a call asks before each of its effects. It ends with the call's context as
-// well: what was cut short or given up on does nothing more.
+// guard returns the check that a provider runs before each side effect. It also fails once ctx
+// ends, so that a cancelled or abandoned call has no further effect.
 func (cl *caller) guard(ctx context.Context) *model.Guard {
 	return model.NewGuard(func() error {
 		if err := context.Cause(ctx); err != nil {
@@ -116,9 +116,9 @@ func (cl *caller) guard(ctx context.Context) *model.Guard {
 	})
 }
 
-// lockLossAfter is the loss of the lock, if the run lost it by the end of a call, whatever came of
-// that. A call that may have changed something since is named: nobody else learns of it, for
-// who holds the lock now may have looked before (EX-18).
+// lockLossAfter returns an error if the lock was lost by the end of a call, whatever the call's
+// result. A call that may have taken effect after the loss is reported as late, since the new lock
+// holder may already have read the resource and would not notice (EX-18).
 func (cl *caller) lockLossAfter(guard *model.Guard, op string, row *state.Row) error {
 	if cl.Lease.Check() == nil && cl.control.loss() == nil {
 		return nil
@@ -131,7 +131,8 @@ func (cl *caller) lockLossAfter(guard *model.Guard, op string, row *state.Row) e
 	return lost
 }
 
-// explainCancel says why a call failed: by itself, by its time, or because the run ended.
+// explainCancel adds the reason to the error of a call that was cancelled by the node timeout or by
+// the end of the run. Other errors are returned unchanged.
 func (cl *caller) explainCancel(ctx context.Context, err error, op string, row *state.Row) error {
 	switch cause := context.Cause(ctx); {
 	case cause == nil, errors.As(cause, new(timeoutError)):
@@ -147,7 +148,7 @@ func (cl *caller) explainCancel(ctx context.Context, err error, op string, row *
 	}
 }
 
-// failed gives an error of a call its node, operation and type (EX-32).
+// failed annotates the error of a call with its node, operation and resource type (EX-32).
 func failed(err error, op string, row *state.Row) error {
 	var typed *model.Error
 	if !errors.As(err, &typed) {
@@ -166,9 +167,8 @@ func failed(err error, op string, row *state.Row) error {
 	return &e
 }
 
-// callWithGrace makes a call that may neither hang nor panic: once ctx has ended, the call has
-// the grace to return; after it, returned is false and the call is left to itself
-// (EX-33).
+// callWithGrace runs call and converts a panic into an error. Once ctx ends, the call has grace to
+// return. After that it is abandoned and returned is false (EX-33).
 func callWithGrace[T any](ctx context.Context, grace time.Duration, call func(context.Context) (T, error)) (result T, returned bool, err error) {
 	type answer struct {
 		result T
@@ -200,8 +200,8 @@ func callWithGrace[T any](ctx context.Context, grace time.Duration, call func(co
 	}
 }
 
-// storableOutputs are outputs in the form in which rows keep them; nil with the reason
-// when they have none (ST-20).
+// storableOutputs returns a normalized copy of outputs, or nil and an error if a row cannot hold
+// them (ST-20).
 func storableOutputs(outputs model.Outputs) (map[string]any, error) {
 	clean := make(map[string]any, len(outputs))
 	for name, v := range outputs {

@@ -16,12 +16,12 @@ type control struct {
 	*Run
 	events *emitter
 
-	outer    context.Context // ends when the run is told to end
+	outer    context.Context // the caller's context
 	stopped  context.Context // ends when no further node may start
 	stop     context.CancelCauseFunc
-	calls    context.Context // what provider calls run in
+	calls    context.Context // the context of provider calls
 	cutCalls context.CancelCauseFunc
-	writes   context.Context // what state writes run in: it ends with the lock alone
+	writes   context.Context // the context of state writes; only a lost lock cancels it early
 	cut      context.CancelCauseFunc
 	ended    chan struct{}
 
@@ -39,7 +39,7 @@ func (ctl *control) start(ctx context.Context) {
 	go ctl.watch()
 }
 
-// check asks the guard of the lock, and ends the run if the lock is lost. It costs no I/O.
+// check checks the lease, without I/O, and ends the run if the lock is lost.
 func (ctl *control) check() error {
 	if ctl.Lease.Check() != nil {
 		return ctl.lose(ctl.leaseLost())
@@ -47,18 +47,17 @@ func (ctl *control) check() error {
 	return nil
 }
 
-// loss is the error that first showed the lock to be lost; nil until then.
+// loss returns the error that first showed the lock to be lost, or nil.
 func (ctl *control) loss() error {
 	ctl.mu.Lock()
 	defer ctl.mu.Unlock()
 	return ctl.lost
 }
 
-// errDrained cuts a call because the run stopped.
+// errDrained is the cancellation cause of a call that outlasts DrainGrace.
 var errDrained = errors.New("the run stopped and the call did not finish in time")
 
-// watch cuts calls when the lock is lost, at once, and when the run has been stopped
-// for the drain grace.
+// watch cancels provider calls as soon as the lock is lost, or DrainGrace after the run stops.
 func (ctl *control) watch() {
 	select {
 	case <-ctl.ended:
@@ -79,7 +78,7 @@ func (ctl *control) watch() {
 	case <-grace.C:
 		ctl.cutCalls(errDrained)
 	}
-	select { // a rollback may still be at work
+	select { // a rollback may still be running
 	case <-ctl.ended:
 	case <-ctl.Lease.Lost():
 		_ = ctl.lose(ctl.leaseLost())
@@ -93,8 +92,8 @@ func (ctl *control) end() {
 	ctl.cut(nil)
 }
 
-// lose ends the run because it may not write any more (EX-28). It returns the error
-// that showed it first.
+// lose ends the run because it has lost the right to write (EX-28). It returns the first error that
+// it was called with.
 func (ctl *control) lose(err error) error {
 	ctl.mu.Lock()
 	first := ctl.lost == nil
@@ -112,7 +111,7 @@ func (ctl *control) lose(err error) error {
 	return err
 }
 
-// leaseLost is the guard's error with what follows from it (EX-38).
+// leaseLost wraps the lease's error in a LeaseLostError that explains the consequences (EX-38).
 func (ctl *control) leaseLost() error {
 	cause := ctl.Lease.Check()
 	e := model.Errorf(model.LeaseLostError, model.ClassTransient,

@@ -9,8 +9,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// replaceCreateFirst makes the new half of a node beside the old one, which is recorded in the
-// same write as the new row and left to the clean-up after the phase (EX-12, EX-13).
+// replaceCreateFirst creates the new object while the old one still exists. The old half is
+// recorded in the same write as the new row, and destroyed in the cleanup phase (EX-12, EX-13).
 func (t *task) replaceCreateFirst(ctx context.Context, c *plan.Change, inputs map[string]any, row *state.Row) error {
 	if t.resolver.sameObject(c.Prior, inputs) {
 		return failed(model.Errorf(model.ProviderError, model.ClassUser,
@@ -28,16 +28,15 @@ func (t *task) replaceCreateFirst(ctx context.Context, c *plan.Change, inputs ma
 	return t.doneCreateFirst(row, err, c.Prior, c.Prior, c.Desired)
 }
 
-// resumeCreateFirst goes on with a create-first replace that an earlier run began. The config may
-// have changed since: what the interruption may have left of another identity is destroyed
-// at once, as nothing was made from what was never confirmed; and where the config went
-// back to the old half, that is taken back.
+// resumeCreateFirst completes an interrupted create-first replace. The config may have changed
+// since. An unconfirmed new half with a different identity is destroyed at once, as nothing can
+// depend on it. If the config again describes the old half, that half is restored.
 func (t *task) resumeCreateFirst(ctx context.Context, c *plan.Change, inputs map[string]any, row *state.Row) error {
 	primary, old := t.plan.Snapshot.Rows[c.NodeID], c.PendingDestroy.Row
 	back, known := t.resolver.sameIdentity(old, row, inputs)
 	switch {
-	case back && old.Status != state.StatusCreated, // it may be gone, and its attempt spent
-		!back && !known, // the new half might take the old one over, which then goes
+	case back && old.Status != state.StatusCreated, // the old half may be deleted, and its attempt used up
+		!back && !known, // the create might adopt the old object, which the cleanup would delete
 		!back && t.resolver.sameObject(old, inputs):
 		return t.resumeReplace(ctx, c, inputs, row)
 	}
@@ -54,13 +53,12 @@ func (t *task) resumeCreateFirst(ctx context.Context, c *plan.Change, inputs map
 	if err == nil {
 		err = t.caller.createReplacement(ctx, row, inputs, primary, t.journal.markDeleting(old))
 	}
-	// A clean-up of an earlier run may have got to the old half: if this is undone, that is
-	// looked at again rather than trusted.
+	// An earlier run's cleanup may have deleted the old half, so an undo restores its row as unconfirmed.
 	return t.doneCreateFirst(row, err, old, t.journal.markDeleting(old), c.Desired)
 }
 
-// restoreOldHalf makes the old half of an interrupted replace the node's own again. It is created
-// over, as what an interrupted delete leaves is: a clean-up may have got to it.
+// restoreOldHalf makes the old half of an interrupted replace the node's row again. It calls
+// create, as after an interrupted delete, because a cleanup may have deleted the object.
 func (t *task) restoreOldHalf(ctx context.Context, c *plan.Change, inputs map[string]any, row *state.Row) error {
 	old := c.PendingDestroy.Row
 	outputs, err := t.Secrets.plainOutputs(old)
@@ -81,8 +79,8 @@ func createFirstEntry(old *state.Row) *state.PendingDestroy {
 	return &state.PendingDestroy{NodeID: old.ID, Row: old, Mode: state.CreateBeforeDestroy}
 }
 
-// doneCreateFirst leaves the old half to the clean-up and confirms the new one. back is the row
-// that an undo writes.
+// doneCreateFirst queues the old half for cleanup and confirms the new one. back is the row that an
+// undo restores.
 func (t *task) doneCreateFirst(row *state.Row, err error, old, back *state.Row, node *ir.Node) error {
 	if err == nil {
 		t.ledger.note(func() { t.ledger.old[row.ID] = createFirstEntry(old) })

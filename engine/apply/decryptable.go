@@ -8,10 +8,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// checkIdentityDecrypts is an error if something by which a provider finds what a row stands for lies
-// sealed and does not open. Handed over as absent, it would make the provider say that
-// nothing is there, and what exists would be forgotten. What is merely confidential, or a
-// secret that does not resolve any more, keeps nothing from going (EX-17, X-23).
+// checkIdentityDecrypts returns an error if a sealed value that the provider needs to locate the
+// row's resource cannot be decrypted. Without that value the provider would report the resource as
+// missing, and the row of a live resource would be dropped. Other unreadable values, and secrets
+// that no longer resolve, do not block a delete (EX-17, X-23).
 func (s Secrets) checkIdentityDecrypts(row *state.Row, schemas *model.Schemas, snapshot *state.Snapshot) error {
 	schema := schemas.Type(row.Type)
 	for _, name := range slices.Sorted(maps.Keys(row.Outputs)) {
@@ -22,7 +22,7 @@ func (s Secrets) checkIdentityDecrypts(row *state.Row, schemas *model.Schemas, s
 		}
 	}
 	if schema != nil && schema.IdentityField != "" && row.Outputs[schema.IdentityField] != nil {
-		return nil // the inputs are not what it is found by
+		return nil // located by its id, not by its inputs
 	}
 	for _, name := range slices.Sorted(maps.Keys(row.Properties)) {
 		if schema == nil || inputIdentifies(schema, name) {
@@ -34,13 +34,14 @@ func (s Secrets) checkIdentityDecrypts(row *state.Row, schemas *model.Schemas, s
 	return nil
 }
 
-// unreadable is the error of a row of which something does not open.
+// unreadable wraps the error from decrypting a value of row.
 func unreadable(row *state.Row, err error) error {
 	return model.Errorf(model.KindOf(err), model.ClassOf(err), "what is recorded of %s cannot be read: %w", row.ID, err)
 }
 
-// outputIdentifies reports whether a provider may find a resource by an output: by the one that
-// its type names, by an input that comes back, or, where the type says nothing, by any.
+// outputIdentifies reports whether a provider may need the named output to locate a resource: it is
+// the identity field or an echoed identifying input, or the type does not declare how it is
+// located.
 func outputIdentifies(schema *model.ResourceType, name string) bool {
 	return schema == nil || name == schema.IdentityField || inputIdentifies(schema, name) ||
 		schema.IdentityField == "" && schema.Address == nil
@@ -51,7 +52,7 @@ func inputIdentifies(schema *model.ResourceType, name string) bool {
 	return f != nil && (f.Mutability == model.Immutable || f.PhysicalName)
 }
 
-// checkRefsDecrypt is an error if a value reads something recorded that lies sealed and does not open.
+// checkRefsDecrypt returns an error if v refers to a sealed output that cannot be decrypted.
 func (s Secrets) checkRefsDecrypt(v any, snapshot *state.Snapshot) error {
 	var failure error
 	open := func(v any, owner, field string) {
@@ -73,8 +74,8 @@ func (s Secrets) checkRefsDecrypt(v any, snapshot *state.Snapshot) error {
 	return failure
 }
 
-// sourceRow is the recorded half that what refers to a node was made from: while the new
-// one is not confirmed, the old one.
+// sourceRow returns the row that a node's dependents were applied against: the old half until the
+// new one is confirmed, and the node's row otherwise.
 func sourceRow(snapshot *state.Snapshot, id string) *state.Row {
 	row := snapshot.Rows[id]
 	if entry := snapshot.Pending[id]; entry != nil && (row == nil || row.Status != state.StatusCreated) {

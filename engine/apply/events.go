@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Event is one moment of a run (EX-39).
+// Event reports a step of a run (EX-39).
 type Event struct {
 	RunID string // the holder of the lock
 	At    time.Time
@@ -25,13 +25,13 @@ const EventLate = "late_write"
 // EventProgress is the phase of an event whose "message" says what a call is waiting for.
 const EventProgress = "node_progress"
 
-// emitter hands the events of a run to its sink, one at a time and without secrets.
+// emitter delivers the events of a run to its sink, one at a time and with secrets removed.
 type emitter struct {
 	*Run
 	mu sync.Mutex
 }
 
-// emit hands an event to the sink, whose failure breaks nothing.
+// emit delivers e. A panic in the sink is ignored.
 func (em *emitter) emit(e Event) {
 	if em.Events == nil {
 		return

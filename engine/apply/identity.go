@@ -7,9 +7,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// identityChanged reports whether what a node is to become is another object: a row that is marked
-// for a look is planned as an update also where what it refers to changes in the same run
-// and only now it shows that no update can do it.
+// identityChanged reports whether an immutable field is known to differ between prior and the next
+// row. A poisoned row is planned as an update even if its upstream changes in the same run,
+// so the need for a replace may only show at apply time.
 func (res *resolver) identityChanged(prior, row *state.Row, inputs map[string]any) bool {
 	if prior.Kind == model.KindData {
 		return false
@@ -18,9 +18,8 @@ func (res *resolver) identityChanged(prior, row *state.Row, inputs map[string]an
 	return known && !same
 }
 
-// sameObject reports whether a recorded half and what inputs describe would be one object in
-// the world: of one address, or of one identity. Planning finds it where that is
-// written out (PL-11).
+// sameObject reports whether old and inputs describe the same object, by address or by identity
+// fields. Planning makes the same check for literal values (PL-11).
 func (res *resolver) sameObject(old *state.Row, inputs map[string]any) bool {
 	schema := res.Schemas.Type(old.Type)
 	if schema == nil {
@@ -42,10 +41,10 @@ func (res *resolver) sameObject(old *state.Row, inputs map[string]any) bool {
 	return len(identity) > 0
 }
 
-// cannotResume reports whether what a row being created stands for cannot become what the next
-// row does. It may have another identity: an immutable field of it is known to differ, and
-// creating over it would leave it behind with nobody who knows of it. Or a delete may have
-// got to it before anybody knew it by its outputs, so that its attempt must not be repeated.
+// cannotResume reports whether the unconfirmed row left must be destroyed instead of having its
+// create retried. That is so if an immutable field is known to differ, since creating over the row
+// would leak its object. It is also so if a delete was started before the create was confirmed,
+// since the attempt must then not be reused.
 func (res *resolver) cannotResume(left, row *state.Row, inputs map[string]any) bool {
 	if left.Kind == model.KindData {
 		return false
@@ -57,8 +56,8 @@ func (res *resolver) cannotResume(left, row *state.Row, inputs map[string]any) b
 	return known && !same
 }
 
-// sameIdentity compares a recorded half with the next row by their immutable fields. known
-// is false where one of them is not known and none differs.
+// sameIdentity compares the immutable fields of a recorded row and the next row. known is false if
+// none differs but at least one cannot be compared.
 func (res *resolver) sameIdentity(left, row *state.Row, inputs map[string]any) (same, known bool) {
 	schema := res.Schemas.Type(left.Type)
 	if schema == nil {
@@ -79,9 +78,9 @@ func (res *resolver) sameIdentity(left, row *state.Row, inputs map[string]any) (
 	return known, known
 }
 
-// movedIgnored is an immutable field whose changes are ignored and whose reference resolves to
-// something else by now; "" without one. An update with that value would go to another object and
-// leave the recorded one behind (DF-28, X-58).
+// movedIgnored returns the name of an ignored immutable field whose reference now resolves to a
+// different value, or "". An update with that value would address another object and leak the
+// recorded one (DF-28, X-58).
 func (res *resolver) movedIgnored(c *plan.Change, row *state.Row, inputs map[string]any) string {
 	schema := res.Schemas.Type(row.Type)
 	if schema == nil || row.Kind == model.KindData {

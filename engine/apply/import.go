@@ -17,8 +17,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Import records resources that exist and that the config declares, as an apply would
-// have. It reads and never changes the world.
+// Import records existing resources that the config declares, as an apply would have recorded them.
+// It never modifies a resource.
 type Import struct {
 	Provider    func(name string) (Provider, bool)
 	Schemas     *model.Schemas
@@ -28,21 +28,21 @@ type Import struct {
 	Stacks      Stacks // may be nil
 	Access      Access
 	NodeTimeout time.Duration // of one read
-	DrainGrace  time.Duration // for a read that was told to stop
+	DrainGrace  time.Duration // how long a cancelled read may take to return
 	NewID       func() string
 	Secrets     Secrets
-	Record      *Record // nil = a dry run, which only answers (RF-15)
-	Force       bool    // also what is recorded already
-	AllowDrift  bool    // also what is not as the config says; the next plan updates it
+	Record      *Record // nil = dry run (RF-15)
+	Force       bool    // re-import nodes that are already recorded
+	AllowDrift  bool    // import resources that differ from the config; the next plan updates them
 
 	sessions *sessions // while it runs
 }
 
-// ImportRequest names one node, and what finds its resource where the inputs do not.
+// ImportRequest names a node and, if its inputs do not identify the resource, the resource's id.
 type ImportRequest struct {
 	NodeID     string
 	ExternalID string // "" = none
-	IDField    string // the field to put it on; "" = the type's own (RF-11)
+	IDField    string // the output that holds ExternalID; "" = the type's identity field (RF-11)
 }
 
 // Statuses of an import (RF-15).
@@ -55,14 +55,14 @@ const (
 	Blocked        = "blocked"
 )
 
-// ImportReport is what an import did; Refused counts what makes it fail.
+// ImportReport is the result of an import. Refused counts the drifted, not found and blocked nodes.
 type ImportReport struct {
 	Imported int            `json:"imported"`
 	Refused  int            `json:"refused"`
 	Nodes    []ImportedNode `json:"nodes"`
 }
 
-// ImportedNode is the answer to one request. Recorded are the outputs that were found,
+// ImportedNode is the result of one request. Recorded lists the outputs that were found and
 // Unobserved the inputs that the read did not report, both sorted.
 type ImportedNode struct {
 	NodeID        string                 `json:"node_id"`
@@ -77,15 +77,14 @@ type ImportedNode struct {
 	Warning       string                 `json:"warning,omitempty"` // who else may own the object
 }
 
-// ImportDrift is what the config says of a field and what was found, "(sensitive)" on both
-// sides where they may not be shown.
+// ImportDrift holds the configured and the live value of a field. Both are "(sensitive)" if the
+// field is secret.
 type ImportDrift struct {
 	Config any `json:"config"`
 	Live   any `json:"live"`
 }
 
-// Importable are the declared nodes that are not recorded, by id, with the fields that
-// find them.
+// Importable returns the declared nodes that have no row, sorted by id, with their identity fields.
 func Importable(doc *ir.Document, schemas *model.Schemas, s *state.Snapshot) []ImportedNode {
 	nodes := []ImportedNode{}
 	for i := range doc.Nodes {
@@ -96,9 +95,9 @@ func Importable(doc *ir.Document, schemas *model.Schemas, s *state.Snapshot) []I
 	return nodes
 }
 
-// Run answers the requests one by one, dependencies first, those for ids that nothing
-// declares last (RF-11). A request that is refused stops no other; a store that cannot be
-// written and a lost lock end the import, with what was done so far beside the error.
+// Run handles the requests one at a time in dependency order, undeclared ids last (RF-11). A
+// refused request does not stop the others. A failed write or a lost lock ends the import, and the
+// report so far is returned with the error.
 func (m *Import) Run(ctx context.Context, s *state.Snapshot, requests []ImportRequest) (*ImportReport, error) {
 	listening := *m
 	listening.Secrets = m.Secrets.withRedactor()
@@ -110,7 +109,7 @@ func (m *Import) Run(ctx context.Context, s *state.Snapshot, requests []ImportRe
 	return report, listening.Secrets.scrubbed(err)
 }
 
-// run is Run with secrets that remember what they tell.
+// run implements Run. r.Secrets must have a redactor.
 func (m *Import) run(ctx context.Context, s *state.Snapshot, requests []ImportRequest) (*ImportReport, error) {
 	m.sessions = &sessions{
 		find: m.Provider, access: m.Access, owner: m.Owner, schemas: m.Schemas, secrets: m.Secrets, timeout: m.NodeTimeout, grace: m.DrainGrace,
@@ -152,7 +151,7 @@ func (m *Import) run(ctx context.Context, s *state.Snapshot, requests []ImportRe
 	return report, nil
 }
 
-// ordered are the requests in the order of the graph.
+// ordered returns the requests in dependency order.
 func (m *Import) ordered(requests []ImportRequest) []ImportRequest {
 	place := map[string]int{}
 	for i, id := range m.Graph.Order() {
@@ -174,7 +173,7 @@ func (m *Import) ordered(requests []ImportRequest) []ImportRequest {
 	return out
 }
 
-// importing is one import.
+// importing holds the state of one import.
 type importing struct {
 	*Import
 	ctx      context.Context // of the whole import
@@ -182,11 +181,11 @@ type importing struct {
 	owners   *ownership
 	secrecy  *plan.Secrecy
 	values   resolve.Values
-	made     map[string]map[string]any // outputs of what this import took in
-	rows     map[string]*state.Row     // as they lie in the store
+	made     map[string]map[string]any // outputs of the nodes imported so far
+	rows     map[string]*state.Row     // as stored, with outputs sealed
 }
 
-// adopt answers one request; its error ends the import.
+// adopt handles one request. An error ends the whole import.
 func (x *importing) adopt(r ImportRequest) (*ImportedNode, error) {
 	declared := x.Compilation.Document.Node(r.NodeID)
 	node := &ImportedNode{
@@ -206,7 +205,7 @@ func (x *importing) adopt(r ImportRequest) (*ImportedNode, error) {
 	}
 	if err != nil {
 		node.Status, node.Detail = Blocked, err.Error()
-		return node, nil //nolint:nilerr // the answer says it; the other requests go on
+		return node, nil //nolint:nilerr // reported in the node's status; the import continues
 	}
 	live, found, err := x.look(row, inputs, node)
 	if found {
@@ -215,7 +214,7 @@ func (x *importing) adopt(r ImportRequest) (*ImportedNode, error) {
 	switch {
 	case err != nil:
 		node.Status, node.Detail = Blocked, err.Error()
-		return node, nil //nolint:nilerr // the answer says it; the other requests go on
+		return node, nil //nolint:nilerr // reported in the node's status; the import continues
 	case !found:
 		node.Status, node.Detail = NotFound, "the provider finds no such resource; create it by an apply, or name another one"
 		return node, nil
@@ -229,12 +228,12 @@ func (x *importing) adopt(r ImportRequest) (*ImportedNode, error) {
 	return node, x.take(node, row, declared, live)
 }
 
-// inputs are what an apply would send for the node: resolved, coerced and valid.
+// inputs returns the resolved, coerced and validated inputs that an apply would send for n.
 func (x *importing) inputs(n *ir.Node) (map[string]any, error) {
 	inputs, err := x.values.Concrete(n.Properties)
 	if err != nil {
 		if sealed := x.Secrets.checkRefsDecrypt(n.Properties, &state.Snapshot{Rows: x.rows, Outputs: x.snapshot.Outputs}); sealed != nil {
-			err = sealed // rather than that there is no value
+			err = sealed // more specific than "no value"
 		}
 		return nil, err
 	}
@@ -242,7 +241,7 @@ func (x *importing) inputs(n *ir.Node) (map[string]any, error) {
 	return schema.Coerce(inputs), schema.CheckInputs(inputs)
 }
 
-// refusal is why a request is not even looked at; "" if it is (RF-12).
+// refusal returns the status and reason if a request is rejected without a read, or empty strings (RF-12).
 func (x *importing) refusal(declared *ir.Node, node *ImportedNode, r ImportRequest) (status, detail string) {
 	if declared == nil {
 		return Blocked, "the config does not declare it; declare it first"
@@ -271,7 +270,7 @@ func (x *importing) refusal(declared *ir.Node, node *ImportedNode, r ImportReque
 	return "", ""
 }
 
-// identityField is the field on which an id is put; nil where there is none.
+// identityField returns the name of the output that holds the external id, or nil if there is none.
 func identityField(schema *model.ResourceType, override string) *string {
 	switch {
 	case override != "":
@@ -289,13 +288,12 @@ func computed(schema *model.ResourceType, name string) bool {
 	return f != nil && f.Mutability == model.Computed
 }
 
-// row is what an apply would write of the node, its outputs aside.
+// row returns the row that an apply would write for n, without outputs.
 func (x *importing) row(n *ir.Node) *state.Row {
 	return rowOf(&plan.Change{NodeID: n.ID, Desired: n, DesiredHash: x.Compilation.Hashes[n.ID], Prior: x.snapshot.Rows[n.ID]}, x.NewID)
 }
 
-// look reads the resource, with the id that was given where the provider would have
-// recorded it.
+// look reads the resource. The external id is passed as a prior output, where the provider expects it.
 func (x *importing) look(row *state.Row, inputs map[string]any, node *ImportedNode) (model.Observed, bool, error) {
 	request := &model.Request{
 		Node: model.NodeOf(row.ID), Inputs: inputs, Source: x.source(),
@@ -324,7 +322,7 @@ func (x *importing) checkOwner(row *state.Row, inputs map[string]any, live model
 
 func (x *importing) source() fs.FS { return x.Compilation.Source }
 
-// compare notes what differs from the config, and what will be recorded (RF-13).
+// compare fills in the node's drift, its unobserved inputs and the outputs to record (RF-13).
 func (x *importing) compare(node *ImportedNode, row *state.Row, inputs map[string]any, live model.Observed) {
 	secret := x.sealer().hiddenFields(row, inputs, live)
 	_, node.Unobserved = coverage(row.Properties, live)
@@ -346,8 +344,8 @@ func (x *importing) compare(node *ImportedNode, row *state.Row, inputs map[strin
 	}
 }
 
-// derivedUnseen is what the config gives for an output that tells of inputs which the read did
-// not report: the checksum of a content.
+// derivedUnseen returns the expected value of an output that derives from inputs which the read did
+// not report, such as the checksum of a file's content.
 func derivedUnseen(schema *model.ResourceType, output string, inputs map[string]any, live model.Observed) (any, bool) {
 	for _, input := range schema.Sources(output, inputs) {
 		if _, seen := live[input]; !seen {
@@ -365,7 +363,7 @@ func (x *importing) take(node *ImportedNode, row *state.Row, n *ir.Node, live mo
 	}
 	if _, err := storableOutputs(row.Outputs); err != nil {
 		node.Status, node.Detail = Blocked, "what was found cannot be recorded: "+err.Error()
-		return nil //nolint:nilerr // the answer says it; the other requests go on
+		return nil //nolint:nilerr // reported in the node's status; the import continues
 	}
 	if len(node.Drift) > 0 {
 		row.InputHash = ""
@@ -398,7 +396,7 @@ func (x *importing) write(row *state.Row, n *ir.Node) error {
 	return nil
 }
 
-// sealer is what decides what of an import is a secret.
+// sealer returns the sealer for this import.
 func (x *importing) sealer() sealer {
 	return sealer{
 		Secrets: x.Secrets, schemas: x.Schemas, secrecy: x.secrecy, values: x.values, outputs: x.snapshot.Outputs,

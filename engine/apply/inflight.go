@@ -7,10 +7,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// InFlight are the nodes that a run was at work on when it ended without a word, sorted: those
-// that are written ahead of a create or delete, those whose hash was taken away ahead of an
-// update, and those of which an old half is left. What a refresh found to differ has no hash
-// either; it is to be looked at in the same way.
+// InFlight returns the sorted ids of the nodes that a crashed run may have been working on: those
+// with a write-ahead row of a create or delete, with a row poisoned before an update, or with a
+// pending destroy. Rows poisoned by a refresh are included, as they need the same check.
 func InFlight(s *state.Snapshot) []string {
 	ids := maps.Clone(s.Pending)
 	for id, row := range s.Rows {

@@ -13,8 +13,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// journal is the only way from a run into the store. It fences, seals and retries every
-// write, and remembers what was written.
+// journal makes all state writes of a run. It fences, seals and retries each write, and remembers
+// the written rows.
 type journal struct {
 	*Run
 	plan     *plan.Plan
@@ -23,18 +23,18 @@ type journal struct {
 	sessions *sessions
 	scope    map[string]bool // ids that may be written
 
-	unwritable  atomic.Bool // the store did not take a write, and need not take the next one
-	storeFailed atomic.Bool // it has failed or refused a request: no proof is shared any more
+	unwritable  atomic.Bool // a write failed because of the store, so the next may too
+	storeFailed atomic.Bool // a store request failed, so calls no longer share a fence check
 
 	mu       sync.Mutex
 	written  map[string]*state.Row // rows that this run wrote, as they are now; nil = deleted
-	provedAt time.Time             // when the store last let the run through the gate
+	provedAt time.Time             // start of the last successful fence check
 }
 
-// commit writes state under the run's fence. The guard is asked first, and a refusal
-// by the fence is a lost lock (EX-28). A write ends with the lock, never with the run:
-// what a provider did must be recorded. The rows are copied, so that a caller may go
-// on changing them.
+// commit checks the lease and writes batch under the run's fence. A write that the fence refuses
+// counts as a lost lock (EX-28). Losing the lock cancels a write but stopping the run does not,
+// because provider results must be recorded. The rows are copied, so the caller may keep modifying
+// them.
 func (j *journal) commit(batch state.Batch) error {
 	if err := j.control.check(); err != nil {
 		return err
@@ -64,8 +64,8 @@ func (j *journal) commit(batch state.Batch) error {
 	return stateError(err)
 }
 
-// confirm writes the row of a create or an update that succeeded, and others with it, once its
-// provider has made that durable. Otherwise the row is left to be created, with its outputs.
+// confirm flushes the provider and then writes the row of a successful create or update, together
+// with others. If the flush fails, the row is written with its outputs but left unconfirmed.
 func (j *journal) confirm(row *state.Row, others ...*state.Row) error {
 	err := j.sessions.flush(j.control.writes, row)
 	if err == nil {
@@ -77,13 +77,13 @@ func (j *journal) confirm(row *state.Row, others ...*state.Row) error {
 	return j.commitAfterFailure(err, state.Batch{PutRows: append([]*state.Row{&unconfirmed}, others...)})
 }
 
-// isStoreFailure reports whether a write failed for the store and not for what was written.
+// isStoreFailure reports whether a write failed because of the store and not because of its content.
 func isStoreFailure(err error) bool {
 	return errors.Is(err, state.ErrUnavailable) || errors.Is(err, state.ErrUnwritable)
 }
 
-// lockLossDuring is that the lock ended while a write was tried, with why the write did not succeed
-// until then: a store that takes no write takes no renewal either.
+// lockLossDuring returns the error for a lock that was lost during a write. A store failure is
+// attached as the likely cause, since a store that rejects writes also rejects renewals.
 func (j *journal) lockLossDuring(err error) error {
 	lost := context.Cause(j.control.writes)
 	if !isStoreFailure(err) || errors.Is(err, context.Canceled) {
@@ -92,19 +92,19 @@ func (j *journal) lockLossDuring(err error) error {
 	return grouped(asError(lost), []*model.Error{asError(stateError(err))})
 }
 
-// ahead writes what precedes a change of the world, and thereby proves the right to it
+// ahead commits a write-ahead batch. Its success also verifies the fence for the call that follows
 // (EX-18).
 func (j *journal) ahead(batch state.Batch) error {
 	batch.Ahead = true
 	return j.prove(func() error { return j.commit(batch) })
 }
 
-// proofLifetime is how long the store's answer to the gate serves calls whose rows were written
-// ahead of their slots. A call that comes later probes first (EX-18).
+// proofLifetime is how long a fence check stays valid for calls whose rows the lookahead wrote. A
+// later call checks the fence again (EX-18).
 const proofLifetime = 250 * time.Millisecond
 
-// prove asks the store for the gate and remembers that it passed. The answer is no younger than
-// the question.
+// prove runs ask, a store request that checks the fence, and records its success. It records the
+// time at which the request started, since the check may have happened that early.
 func (j *journal) prove(ask func() error) error {
 	asked := j.Now()
 	if err := ask(); err != nil {
@@ -126,10 +126,9 @@ func (j *journal) recentlyProved() bool {
 	return !j.storeFailed.Load() && 0 <= age && age < proofLifetime
 }
 
-// retry asks the store, and asks again while it is not available and the lock is held
-// (LS-22): every try proves the fence anew, and a write whose answer was lost may be
-// repeated. Once the run was told to end it is asked only once: what is not confirmed then is
-// recorded as being made, as if the process had died.
+// retry calls ask until the store is available, for as long as the lock is held and Backoff allows
+// (LS-22). Retrying is safe: each attempt checks the fence, and a write whose response was lost can
+// be repeated. A cancelled run does not retry; its rows then stay unconfirmed, as after a crash.
 func (j *journal) retry(ctx context.Context, ask func() error) error {
 	for attempt := 0; ; attempt++ {
 		err := ask()
@@ -156,8 +155,8 @@ func (j *journal) retry(ctx context.Context, ask func() error) error {
 	}
 }
 
-// seal gives a batch rows of its own, with what is sensitive encrypted: nothing is written
-// on any other way.
+// seal replaces the rows of batch with copies whose sensitive outputs are encrypted. Every write
+// goes through it.
 func (j *journal) seal(batch *state.Batch, epoch int64) error {
 	rows, entries := slices.Clone(batch.PutRows), slices.Clone(batch.PutPending)
 	seal := j.sealer()
@@ -180,13 +179,13 @@ func (j *journal) seal(batch *state.Batch, epoch int64) error {
 	return nil
 }
 
-// sealer is what decides what of the run is a secret.
+// sealer returns the sealer for the run's current values.
 func (j *journal) sealer() sealer {
 	return sealer{Secrets: j.Secrets, schemas: j.Schemas, secrecy: j.plan.Secrecy(), values: j.resolver.values(), stored: j.row, outputs: j.plan.Snapshot.Outputs}
 }
 
-// keep remembers what is written: the fence keeps everybody else from writing, so that
-// a rollback need not read it back.
+// keep remembers the written rows. The fence excludes other writers, so a rollback need not read
+// them back.
 func (j *journal) keep(batch state.Batch) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -198,7 +197,7 @@ func (j *journal) keep(batch state.Batch) {
 	}
 }
 
-// row is the row of a node as it is now; nil without one.
+// row returns the current row of a node, or nil.
 func (j *journal) row(id string) *state.Row {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -208,8 +207,8 @@ func (j *journal) row(id string) *state.Row {
 	return j.plan.Snapshot.Rows[id]
 }
 
-// writableIDs is what a run of the plan may write: the nodes that it has a verdict on and the
-// old halves that it found (LS-2).
+// writableIDs returns the ids that a run of p may write: those of its changes and its pending
+// destroys (LS-2).
 func writableIDs(p *plan.Plan) map[string]bool {
 	ids := make(map[string]bool, len(p.Changes))
 	for i := range p.Changes {
@@ -223,8 +222,7 @@ func writableIDs(p *plan.Plan) map[string]bool {
 	return ids
 }
 
-// inScope refuses a write of what the plan is not about, which is a mistake of the
-// engine.
+// inScope returns an error if batch writes an id outside the plan, which would be a bug in the engine.
 func (j *journal) inScope(batch state.Batch) error {
 	ids := slices.Concat(batch.DeleteRows, batch.DeletePending)
 	for _, row := range batch.PutRows {
@@ -242,8 +240,8 @@ func (j *journal) inScope(batch state.Batch) error {
 	return nil
 }
 
-// commitAfterFailure writes what a failure leaves to record and returns the failure; a write
-// that fails too goes with it.
+// commitAfterFailure commits batch and returns failure. If the commit fails too, its error is
+// attached to failure, or replaces it if the lock was lost.
 func (j *journal) commitAfterFailure(failure error, batch state.Batch) error {
 	err := j.commit(batch)
 	if err == nil {
@@ -257,7 +255,7 @@ func (j *journal) commitAfterFailure(failure error, batch state.Batch) error {
 	return &e
 }
 
-// stateError types an error of the store.
+// stateError wraps an untyped store error in a transient StateError.
 func stateError(err error) error {
 	var typed *model.Error
 	if err == nil || errors.As(err, &typed) {
@@ -291,7 +289,7 @@ func (j *journal) writeAhead(row, left *state.Row) error {
 	if left != nil {
 		outputs, err := j.Secrets.plainOutputs(left)
 		if err != nil {
-			return unreadable(left, err) // the row would lose what it knows of an earlier try
+			return unreadable(left, err) // the row would lose the outputs of an earlier attempt
 		}
 		row.Attempt, row.Outputs, row.WasConfirmed = left.Attempt, outputs, !left.Unconfirmed()
 	}
@@ -301,9 +299,9 @@ func (j *journal) writeAhead(row, left *state.Row) error {
 	return j.ahead(state.Batch{PutRows: []*state.Row{row}})
 }
 
-// markDeleting is a row as it is while a delete may or may not have got to what it stands for. If
-// that is known by its outputs, a later create is another attempt: providers refuse to use
-// the token of something that is gone.
+// markDeleting returns a copy of row for the duration of a delete: unconfirmed and without a hash.
+// If the row was confirmed, its attempt is cleared so that a later create gets a new one. Providers
+// reject the idempotency token of a deleted object.
 func (j *journal) markDeleting(row *state.Row) *state.Row {
 	marked := *row
 	if row.Status == state.StatusCreated {
@@ -313,7 +311,7 @@ func (j *journal) markDeleting(row *state.Row) *state.Row {
 	return &marked
 }
 
-// dependents are the present rows by what they were made from.
+// dependents returns the current rows, indexed by each id that they depend on.
 func (j *journal) dependents() map[string][]*state.Row {
 	j.mu.Lock()
 	defer j.mu.Unlock()

@@ -10,16 +10,16 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// ledger is what the nodes of a run have done so far, for later phases, the saga and the
-// report. While nodes are at work it is changed through note alone.
+// ledger records what a run has done so far, for later phases, the rollback and the report. While
+// nodes are running it must be modified only through note.
 type ledger struct {
 	mu       sync.Mutex
 	report   *Report
 	gone     map[string]bool                  // deletes that are done, by change id
-	early    map[string]*state.Row            // replaces whose old half went in phase 0, with the row that is written ahead
+	early    map[string]*state.Row            // write-ahead rows of the replaces whose old half phase 0 destroyed
 	old      map[string]*state.PendingDestroy // old halves that this run's replaces left to the clean-up
-	cleaned  map[string]bool                  // of these, those that are gone
-	reported map[string]bool                  // of these, those that the report names
+	cleaned  map[string]bool                  // entries of old that were destroyed
+	reported map[string]bool                  // entries of old that are already reported as orphaned
 	tried    map[string]bool                  // nodes whose create may have made something
 	undos    []undo                           // in order of completion
 	failures []*model.Error
@@ -34,7 +34,7 @@ func newLedger(p *plan.Plan) *ledger {
 	return l
 }
 
-// withLateWrites is a failure that names what may have been written after the lock was lost.
+// withLateWrites adds to failure the nodes that may have been changed after the lock was lost.
 func (l *ledger) withLateWrites(failure error) error {
 	if failure == nil || len(l.report.Late) == 0 {
 		return failure
@@ -45,7 +45,8 @@ func (l *ledger) withLateWrites(failure error) error {
 	return e
 }
 
-// orphaned names the old halves that are left when a run ends early (EX-35, X-37).
+// orphaned reports the remaining old halves as orphaned if failure is not nil, and returns failure
+// (EX-35, X-37).
 func (l *ledger) orphaned(failure error) error {
 	if failure == nil {
 		return nil
@@ -60,12 +61,12 @@ func (l *ledger) orphaned(failure error) error {
 	return failure
 }
 
-// deletes reports whether a change still is to be deleted: each is at most once (EX-17).
+// deletes reports whether c is a delete that has not run yet. Each delete runs at most once (EX-17).
 func (l *ledger) deletes(c *plan.Change) bool {
 	return c.Action == plan.Delete && !l.gone[c.NodeID]
 }
 
-// note changes what is shared between nodes.
+// note calls change with the ledger locked.
 func (l *ledger) note(change func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

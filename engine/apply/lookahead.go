@@ -9,15 +9,15 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// lookahead writes the rows of new nodes while those still wait for a slot, so that many share
-// a commit and a slot is spent on the provider alone.
+// lookahead writes the write-ahead rows of new nodes while they wait for a slot, so that many rows
+// share a commit and slots are spent only on provider calls.
 //
-// Only a node without any record qualifies: if the process dies, its row says that a create may
-// have been called, and the next plan creates it as it would have anyway. The mark that precedes
-// an update or a delete casts doubt on a healthy resource, and is written at the last moment.
+// Only nodes without any record qualify. After a crash their rows say that a create may have been
+// called, and the next plan creates them, as it would have anyway. The write before an update or
+// delete marks a healthy resource as suspect, so it is made as late as possible.
 type lookahead struct {
 	resolving sync.Mutex // one at a time: the size of inputs is known only afterwards
-	failed    sync.Once  // a commit that many nodes share is reported for one
+	failed    sync.Once  // the failure of a shared commit is reported for one node only
 
 	mu       sync.Mutex
 	uncalled []string // written ahead, and then the run stopped
@@ -30,7 +30,7 @@ const (
 	maxWaitingBytes = 32 << 10
 )
 
-// lookaheadFor is the lookahead of a run. Parallelism 1 means strictly one step after the other.
+// lookaheadFor returns how many nodes a run may look ahead. Parallelism 1 is strictly sequential.
 func lookaheadFor(parallelism int) int {
 	if parallelism == 1 {
 		return 0
@@ -40,8 +40,8 @@ func lookaheadFor(parallelism int) int {
 
 func isLarge(values map[string]any) bool { return model.HeapSize(values) > maxWaitingBytes }
 
-// create runs a planned create. Inputs that are wrong are reported when it is the node's turn; a
-// write that fails stops the run at once.
+// create runs a planned create. Invalid inputs are reported when the node gets its slot; a failed
+// write stops the run at once.
 func (l *lookahead) create(t *task, c *plan.Change) error {
 	inputs, row := l.prepare(t, c)
 	if row == nil || t.sessions.occupied(t.control.stopped, row, inputs) {
@@ -63,14 +63,14 @@ func (l *lookahead) create(t *task, c *plan.Change) error {
 	})
 }
 
-// prepare gives the inputs and the row of a node that is to be written ahead of its slot; no row
-// for one that is not.
+// prepare returns the node's inputs and row, or a nil row if the node does not qualify for the lookahead.
 func (l *lookahead) prepare(t *task, c *plan.Change) (map[string]any, *state.Row) {
 	if t.slot.Held() || sourceRow(t.plan.Snapshot, c.NodeID) != nil || isLarge(c.Desired.Properties) {
 		return nil, nil
 	}
-	// What a crash leaves must be easy to tell from a create that was called. It is not for an
-	// untraceable type, nor by inputs whose secret may be gone when the row is destroyed.
+	// After a crash it must be possible to find out whether the create was called. That rules out
+	// untraceable types, and inputs with a secret that may be gone by the time the row is
+	// destroyed.
 	if schema := t.Schemas.Type(c.Desired.Type); schema == nil || schema.Untraceable || model.HoldsSecret(c.Desired.Properties) {
 		return nil, nil
 	}
@@ -86,8 +86,8 @@ func (l *lookahead) prepare(t *task, c *plan.Change) (map[string]any, *state.Row
 	return inputs, row
 }
 
-// withdraw deletes the rows of nodes that never had their turn, and returns the failure that
-// stopped the run. Where nothing can be written any more they stay, as after a crash.
+// withdraw deletes the write-ahead rows of nodes that never got a slot, and returns failure. If the
+// state can no longer be written the rows stay, as after a crash.
 func (l *lookahead) withdraw(j *journal, failure error) error {
 	if len(l.uncalled) == 0 || j.control.loss() != nil || j.unwritable.Load() {
 		return failure

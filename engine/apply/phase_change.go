@@ -9,8 +9,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// changePhase creates, updates and replaces, and rewrites the rows of state-only
-// changes and of those that the plan brings in line silently.
+// changePhase runs creates, updates and replaces. It also rewrites the rows of state-only and
+// unsynced changes.
 func (x *execution) changePhase(ctx context.Context) error {
 	pending := slices.ContainsFunc(x.plan.Changes, func(c plan.Change) bool { return c.Action != plan.Delete && c.Pending() })
 	if pending || x.plan.Unsynced() {
@@ -22,7 +22,7 @@ func (x *execution) changePhase(ctx context.Context) error {
 		}
 	}
 	if x.plan.Compilation == nil {
-		return nil // what a destroy leaves alone is no news
+		return nil // a destroy does not report untouched nodes
 	}
 	if !pending {
 		x.ledger.report.Noop = append(x.ledger.report.Noop, x.plan.Graph.IDs()...)
@@ -33,7 +33,7 @@ func (x *execution) changePhase(ctx context.Context) error {
 	return ahead.withdraw(x.journal, err)
 }
 
-// change does what phase 1 has to do for one node.
+// change runs phase 1 for one node.
 func (t *task) change(c *plan.Change, ahead *lookahead) error {
 	switch {
 	case c.Action == plan.Create:
@@ -54,7 +54,7 @@ func (t *task) change(c *plan.Change, ahead *lookahead) error {
 }
 
 // conditionalReplace decides whether a conditional replace is needed, before any write or call for
-// the node, and does what it comes to (DF-20).
+// the node, and then runs the resulting replace, update or noop (DF-20).
 func (t *task) conditionalReplace(ctx context.Context, c *plan.Change) error {
 	inputs, row, err := t.resolved(c)
 	if err != nil {
@@ -92,8 +92,8 @@ func (t *task) conditionalReplace(ctx context.Context, c *plan.Change) error {
 	}
 }
 
-// collapse moves the row of a node on whose replace turned out unnecessary: what it
-// stands for stays as it is (DF-20, EX-43).
+// collapse updates the row of a node whose replace proved unnecessary. The resource is not touched
+// (DF-20, EX-43).
 func (t *task) collapse(c *plan.Change, row *state.Row) error {
 	prior := c.Prior
 	row.Outputs, row.ProviderVersion, row.SecretDigests = prior.Outputs, prior.ProviderVersion, prior.SecretDigests
@@ -107,8 +107,7 @@ func (t *task) collapse(c *plan.Change, row *state.Row) error {
 	return t.journal.commit(state.Batch{PutRows: []*state.Row{row}})
 }
 
-// rewrite brings the row of an unchanged node in line with the config, without a call
-// (PL-3, EX-43).
+// rewrite updates the row of an unchanged node to match the config, without a provider call (PL-3, EX-43).
 func (t *task) rewrite(_ context.Context, c *plan.Change) error {
 	t.ledger.note(func() {
 		t.ledger.report.Noop = append(t.ledger.report.Noop, c.NodeID)
@@ -123,8 +122,7 @@ func (t *task) rewrite(_ context.Context, c *plan.Change) error {
 	return t.journal.commit(state.Batch{PutRows: []*state.Row{row}})
 }
 
-// syncMetadata does the same, in one write, for the nodes of which only columns that no plan
-// shows differ.
+// syncMetadata rewrites the rows of all unsynced changes in one write.
 func (x *execution) syncMetadata() error {
 	var rows []*state.Row
 	for i := range x.plan.Changes {

@@ -7,8 +7,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// cleanupPhase destroys the old halves of create-first replaces, and before each of them
-// what is deleted and was made from it (phase 1b).
+// cleanupPhase destroys the old halves of create-first replaces, each after those of its dependents
+// that the plan deletes (phase 1b).
 func (x *execution) cleanupPhase(ctx context.Context) error {
 	if len(x.ledger.old) == 0 {
 		return nil
@@ -33,8 +33,8 @@ func (x *execution) cleanupPhase(ctx context.Context) error {
 	return x.ledger.orphaned(x.destroyAll(g, due))
 }
 
-// cleanups are the old halves as changes, by their node in the recorded graph: that of a
-// replace which began in this run is the node itself.
+// cleanups returns a delete for each old half, keyed by its id in recordedGraph. For a replace that
+// began in this run, that is the node's own id.
 func (x *execution) cleanups() map[string]*plan.Change {
 	due := make(map[string]*plan.Change, len(x.ledger.old))
 	for id, entry := range x.ledger.old {
@@ -43,7 +43,7 @@ func (x *execution) cleanups() map[string]*plan.Change {
 	return due
 }
 
-// destroyAll destroys what is due, dependents first.
+// destroyAll runs the deletes in due, dependents first.
 func (x *execution) destroyAll(g *graph.Graph, due map[string]*plan.Change) error {
 	return x.walk(g, true, func(t *task, id string) error {
 		switch c := due[id]; {
@@ -72,7 +72,7 @@ func (t *task) cleanup(ctx context.Context, c *plan.Change) error {
 	return err
 }
 
-// orphan names a node of which something is left, beside what was said of it before.
+// orphan reports that a node left an object behind, appending reason to any earlier one.
 func (r *Report) orphan(id, reason string) {
 	if said := r.Orphaned[id]; said != "" {
 		reason = said + "; " + reason

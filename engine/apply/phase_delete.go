@@ -11,8 +11,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// deletePhase destroys what is not declared any more and did not have to go earlier,
-// dependents first, in the order that the rows recorded (EX-2).
+// deletePhase runs the deletes that earlier phases did not, dependents first according to the
+// recorded dependencies (EX-2).
 func (x *execution) deletePhase(ctx context.Context) error {
 	due := map[string]*plan.Change{}
 	for i := range x.plan.Changes {
@@ -33,12 +33,11 @@ func (x *execution) deletePhase(ctx context.Context) error {
 	return x.destroyAll(g, due)
 }
 
-// delete destroys a recorded node and forgets it (EX-17), or the old half that an
-// interrupted replace left.
+// delete destroys a recorded node and removes its row (EX-17), or destroys the old half of an
+// interrupted replace.
 //
-// The row is marked before the call, as one that may or may not stand for something:
-// if the run dies and the config wants the node again, the next plan creates it instead
-// of taking it for unchanged. The write proves the fence as well (EX-18).
+// The row is marked unconfirmed before the call, so that if the run crashes and the node is
+// declared again, the next plan creates it. That write also verifies the fence (EX-18).
 func (t *task) delete(ctx context.Context, c *plan.Change) error {
 	if c.PendingDestroy != nil {
 		return t.destroyPending(ctx, c.PendingDestroy.NodeID, c.PendingDestroy)
@@ -57,7 +56,7 @@ func (t *task) delete(ctx context.Context, c *plan.Change) error {
 	}
 	if err := t.caller.destroy(ctx, row, proved); err != nil {
 		if outcomeUnknown(ctx, err) {
-			return err // cut short: the mark stays, for nobody knows
+			return err // the object may be gone, so the row stays marked
 		}
 		return t.journal.commitAfterFailure(err, state.Batch{PutRows: []*state.Row{row}})
 	}
@@ -69,8 +68,8 @@ func (t *task) delete(ctx context.Context, c *plan.Change) error {
 	return t.journal.commit(state.Batch{DeleteRows: []string{row.ID}})
 }
 
-// destroyPending destroys an old half that an earlier run left behind and reports it as a
-// delete; nothing for nil.
+// destroyPending destroys an old half left by an earlier run and reports it as deleted. It does
+// nothing if entry is nil.
 func (t *task) destroyPending(ctx context.Context, id string, entry *state.PendingDestroy) error {
 	if entry == nil {
 		return nil
@@ -85,9 +84,9 @@ func (t *task) destroyPending(ctx context.Context, id string, entry *state.Pendi
 	return nil
 }
 
-// recordedGraph is the graph of the rows and of the old halves that are left, over
-// what they recorded; an edge to what is gone is dropped (EX-2, RF-18). An old half
-// goes after whatever was recorded to depend on its node.
+// recordedGraph builds the graph of the rows and pending destroys from their recorded dependencies,
+// dropping edges to missing nodes (EX-2, RF-18). A node's dependents also depend on its old half,
+// so they are destroyed before it.
 func recordedGraph(s *state.Snapshot) (*graph.Graph, error) {
 	edges := make(map[string][]string, len(s.Rows)+len(s.Pending))
 	add := func(from string, row *state.Row) {
@@ -111,7 +110,7 @@ func recordedGraph(s *state.Snapshot) (*graph.Graph, error) {
 	g, err := graph.Build(edges)
 	var e *model.Error
 	if errors.As(err, &e) && e.Kind == model.CycleError {
-		// Rows of different runs may contradict each other; they must go all the same.
+		// Rows written by different runs can form cycles. Break them so that the rows can still be deleted.
 		for _, cycle := range e.Cycles {
 			for _, member := range cycle {
 				edges[member] = slices.DeleteFunc(edges[member], func(to string) bool { return slices.Contains(cycle, to) })

@@ -12,8 +12,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// MaxOutputs bounds what the outputs of one run resolve to together, in bytes of JSON, escapes
-// not counted: all are in memory until they are committed and reported.
+// MaxOutputs limits the total size of a run's resolved outputs, in bytes of JSON without escapes.
+// All of them stay in memory until they are committed and reported.
 const MaxOutputs = 16 << 20
 
 // outputPhase resolves the declared outputs and commits what differs, removals and new
@@ -45,11 +45,11 @@ func (x *execution) outputPhase(ctx context.Context) error {
 	return x.journal.commit(batch)
 }
 
-// idleTimeout bounds what an output of a run with nothing to do waits for its secret.
+// idleTimeout limits how long Idle waits for a secret.
 const idleTimeout = time.Minute
 
-// Idle is the report of a run that has nothing to do: what stays as it is, and the outputs
-// as they are, as far as MaxOutputs goes.
+// Idle returns the report of a run with nothing to do: all nodes as noops, and the current outputs
+// up to MaxOutputs.
 func Idle(ctx context.Context, p *plan.Plan, schemas *model.Schemas, secrets Secrets) *Report {
 	x := newExecution(&Run{Schemas: schemas, Secrets: secrets, NodeTimeout: idleTimeout}, p)
 	x.control.writes = ctx
@@ -71,7 +71,7 @@ func Idle(ctx context.Context, p *plan.Plan, schemas *model.Schemas, secrets Sec
 	return x.ledger.report
 }
 
-// reportOutput reports the value of an output.
+// reportOutput adds an output to the report and returns whether it is sensitive.
 func (x *execution) reportOutput(declared ir.Output, value any) (sensitive bool) {
 	x.ledger.report.Outputs[declared.Key] = value
 	if sensitive = x.journal.sealer().sensitive(declared.Value) || x.Secrets.containsSecret(value); sensitive {
@@ -80,8 +80,8 @@ func (x *execution) reportOutput(declared ir.Output, value any) (sensitive bool)
 	return sensitive
 }
 
-// output resolves one output, which may have room bytes, and puts what is to be committed of
-// it into set.
+// output resolves one output of at most room bytes, and adds it to set if it differs from the
+// committed one.
 func (x *execution) output(declared ir.Output, room int, set map[string]state.Output) (size int, err error) {
 	value, size, err := x.resolver.values().Sized(declared.Value)
 	if err != nil {
@@ -114,8 +114,8 @@ func (x *execution) output(declared ir.Output, room int, set map[string]state.Ou
 	return size, nil
 }
 
-// unresolved is the error of an output that cannot be made; nil when something that it is
-// made from does not exist yet, as after a run that left its node out (EX-19).
+// unresolved returns the error for an output that failed to resolve. It returns nil if the output
+// refers to a value that does not exist yet, such as that of an unselected node (EX-19).
 func (x *execution) unresolved(declared ir.Output, err error) error {
 	values := x.resolver.values()
 	waits := false
@@ -136,7 +136,7 @@ func (x *execution) unresolved(declared ir.Output, err error) error {
 	return model.Errorf(model.KindOf(err), model.ClassOf(err), "output '%s': %w", declared.Key, err)
 }
 
-// sourceNodes are the ids that a value is made from, sorted.
+// sourceNodes returns the sorted ids of the nodes that v refers to.
 func sourceNodes(v any) []string {
 	var ids []string
 	for _, ref := range model.References(v) {

@@ -8,8 +8,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// earlyPhase destroys what a destroy-first replace must wait for, dependents first
-// (EX-42). The nodes among it that are made again are made in phase 1.
+// earlyPhase destroys the dependents that a destroy-first replace must wait for, in reverse
+// dependency order (EX-42). Those that are being replaced are recreated in phase 1.
 func (x *execution) earlyPhase(ctx context.Context) error {
 	early := x.plan.EarlyDestroys()
 	if len(early) == 0 {
@@ -57,7 +57,7 @@ func (x *execution) replaceable(c *plan.Change) error {
 	return e
 }
 
-// recordedAs is the node of the recorded graph that stands for what a change takes away.
+// recordedAs returns the id in recordedGraph of the row that c destroys.
 func recordedAs(c *plan.Change) string {
 	if c.Action == plan.Replace && c.PendingDestroy != nil {
 		return c.NodeID + plan.PendingSuffix
@@ -65,9 +65,8 @@ func recordedAs(c *plan.Change) string {
 	return c.NodeID
 }
 
-// deleteHalf destroys the old half of a replace and leaves the row of the new one,
-// written ahead (EX-42). Its references are not known yet, so their digests follow with
-// the create.
+// deleteHalf writes the row of a replace's new half ahead and destroys the old half (EX-42). The
+// new half's references cannot be resolved yet, so the create adds their digests.
 func (t *task) deleteHalf(ctx context.Context, c *plan.Change) error {
 	old, row := oldHalf(c), rowOf(c, t.NewID)
 	if err := t.caller.deletable(old); err != nil {
@@ -85,7 +84,7 @@ func (t *task) deleteHalf(ctx context.Context, c *plan.Change) error {
 			return err
 		}
 	} else if primary := t.plan.Snapshot.Rows[c.NodeID]; primary != nil {
-		// What the interrupted run may have made goes on standing for itself.
+		// Keep the interrupted run's row, since its object may exist.
 		row = primary
 		if err := t.journal.ahead(state.Batch{PutRows: []*state.Row{row}}); err != nil {
 			return err

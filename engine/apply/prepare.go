@@ -7,7 +7,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// prepare resolves a node's inputs, makes its next row and takes its address (EX-15).
+// prepare resolves a node's inputs, builds its next row and claims its address (EX-15).
 func (t *task) prepare(c *plan.Change) (inputs map[string]any, row *state.Row, err error) {
 	if inputs, row, err = t.resolved(c); err == nil {
 		err = t.accept(c, inputs)
@@ -15,8 +15,8 @@ func (t *task) prepare(c *plan.Change) (inputs map[string]any, row *state.Row, e
 	return inputs, row, err
 }
 
-// accept validates the resolved inputs of a node and takes its address, before anything is
-// written ahead or called for it (providers.md D15).
+// accept validates the resolved inputs of a node and claims its address. It must precede any write
+// or call for the node (providers.md D15).
 func (t *task) accept(c *plan.Change, inputs map[string]any) error {
 	n := c.Desired
 	if schema := t.Schemas.Type(n.Type); schema != nil {
@@ -29,7 +29,7 @@ func (t *task) accept(c *plan.Change, inputs map[string]any) error {
 	return t.addresses.claim(c, inputs)
 }
 
-// keptFields are the ignored fields that hold their recorded value instead of the config's
+// keptFields returns the ignored fields that hold their recorded value instead of the config's
 // (DF-28). A refresh may have recorded a value that no config could declare.
 func keptFields(n, declared *ir.Node) []string {
 	var kept []string
@@ -41,15 +41,15 @@ func keptFields(n, declared *ir.Node) []string {
 	return kept
 }
 
-// resolved are a node's inputs and its next row. The inputs are not coerced until they are put
-// into a request: the digests in the row, like those of a plan, are of the uncoerced values.
+// resolved returns a node's inputs and its next row. The inputs are coerced only when they are put
+// into a request, because the digests in rows and plans cover the uncoerced values.
 func (t *task) resolved(c *plan.Change) (inputs map[string]any, row *state.Row, err error) {
 	n := c.Desired
 	values := t.resolver.valuesFor(n)
 	inputs, err = values.Concrete(n.Properties)
 	if err != nil {
 		if sealed := t.Secrets.checkRefsDecrypt(n.Properties, t.plan.Snapshot); sealed != nil {
-			err = sealed // rather than that there is no value
+			err = sealed // more specific than "no value"
 		}
 		return nil, nil, model.Errorf(model.KindOf(err), model.ClassOf(err), "%s: %w", n.ID, err)
 	}
@@ -67,7 +67,7 @@ func (t *task) resolved(c *plan.Change) (inputs map[string]any, row *state.Row, 
 	return inputs, row, nil
 }
 
-// rowOf is the next row of a node, as far as it needs no value of another.
+// rowOf builds the next row of a node, without the parts that need resolved values.
 func rowOf(c *plan.Change, newID func() string) *state.Row {
 	n := c.Desired
 	row := &state.Row{

@@ -9,7 +9,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// read is what a provider finds, as Values; false = there is nothing.
+// read calls the provider's Read and normalizes the result. It returns false if the resource does
+// not exist.
 func (s *sessions) read(ctx context.Context, row *state.Row, request *model.Request) (model.Observed, bool, error) {
 	p, err := s.route(ctx, "read", row, request)
 	if err != nil {
@@ -47,11 +48,11 @@ func (s *sessions) read(ctx context.Context, row *state.Row, request *model.Requ
 	return live, true, nil
 }
 
-// recorded are the values that a snapshot holds, opened, with secrets where they resolve.
+// recorded returns the values in a snapshot, unsealed. They also resolve secret handles if s can.
 func (s Secrets) recorded(ctx context.Context, snapshot *state.Snapshot) resolve.Values {
 	outputs := make(map[string]map[string]any, len(snapshot.Rows))
 	for id, row := range snapshot.Rows {
-		outputs[id], _ = s.plainOutputs(row) // what does not open has no value
+		outputs[id], _ = s.plainOutputs(row) // outputs that cannot be decrypted are absent
 	}
 	values := resolve.Values{
 		Output: resolve.Outputs(outputs),

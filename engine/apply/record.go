@@ -11,7 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Record is where a refresh or an import writes what it found, under a held lock.
+// Record writes the results of a refresh or an import under a held lock.
 type Record struct {
 	Store     state.Writer
 	Partition string
@@ -21,9 +21,9 @@ type Record struct {
 	Events    func(Event) // may be nil
 }
 
-// commit writes a batch, what is sensitive sealed, and tells of it; nothing for an empty
-// one. The rows of the batch are then those that were written. The guard is asked before every write. A write that began is finished, whatever
-// becomes of ctx.
+// commit checks the lease, seals and writes batch, and emits an event per row. It replaces the rows
+// in batch with those written, and does nothing if batch is empty. Cancelling ctx does not
+// interrupt the write.
 func (r *Record) commit(ctx context.Context, action string, seal sealer, batch state.Batch) error {
 	if len(batch.PutRows) == 0 && len(batch.DeleteRows) == 0 {
 		return nil
@@ -54,13 +54,13 @@ func (r *Record) commit(ctx context.Context, action string, seal sealer, batch s
 	return nil
 }
 
-// Actions of events about rows that no run wrote (EX-41).
+// Event actions for rows written by a refresh or an import (EX-41).
 const (
 	actionRefresh = "refresh"
 	actionImport  = "import"
 )
 
-// emit tells of a written row; a sink that fails breaks nothing.
+// emit emits the event for a written row. A panic in the sink is ignored.
 func (r *Record) emit(id, action string) {
 	if r.Events == nil {
 		return
@@ -69,12 +69,11 @@ func (r *Record) emit(id, action string) {
 	r.Events(Event{RunID: r.Lease.Fence().Holder, At: r.Now(), Phase: "node_finish", NodeID: id, Action: action, Detail: map[string]any{}})
 }
 
-// batch is what a refresh writes of one row: nothing unless the read changes it (RF-7,
-// RF-8).
+// batch returns the write for one refreshed row. It is empty unless the read changes the row (RF-7, RF-8).
 func (r *Refresh) batch(seal sealer, row *state.Row, outputs map[string]any, exists bool, changed map[string]any) state.Batch {
 	switch {
 	case !exists && row.Status != state.StatusCreated:
-		return state.Batch{} // it may still be on its way
+		return state.Batch{} // the create may still be in progress
 	case !exists && r.Prune:
 		return state.Batch{DeleteRows: []string{row.ID}}
 	case !exists && row.InputHash == "", exists && len(changed) == 0:
@@ -92,8 +91,8 @@ func (r *Refresh) batch(seal sealer, row *state.Row, outputs map[string]any, exi
 	var moved []string
 	for key, now := range changed {
 		property, input := row.Properties[key]
-		// What is being made is planned anew as it is, and without its hash it would be taken
-		// for what a delete may have got to.
+		// Leave the hash of an unconfirmed row alone. It is planned as a create anyway, and without
+		// a hash it would look like an interrupted delete.
 		if input && row.Status == state.StatusCreated {
 			next.InputHash = ""
 			if !symbolic(property) && !seal.containsSecret(now) && !containsAny(now, formsOfAll(seal.upstreamSecrets(row.Properties))) {
@@ -112,8 +111,8 @@ func (r *Refresh) batch(seal sealer, row *state.Row, outputs map[string]any, exi
 	return state.Batch{PutRows: []*state.Row{&next}}
 }
 
-// symbolic reports whether v holds a handle or a combinator, at any depth: such a property
-// is what the config says, and never overwritten by what was read.
+// symbolic reports whether v contains a handle or a combinator, at any depth. A refresh never
+// overwrites such a property with the live value.
 func symbolic(v any) bool {
 	found := false
 	model.Walk(v, func(v model.Value) bool {

@@ -9,16 +9,16 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/scrub"
 )
 
-// redactor are what a run was told and nobody else may be: the secrets that its handles
-// name, and the sensitive values of its resources. A provider may repeat any of it in an
-// error, or the start of it (EX-41). nil remembers nothing.
+// redactor holds the secret values that a run has seen: resolved secrets and the sensitive values
+// of its resources. A provider may echo any of them, or a prefix of one, in an error (EX-41). A nil
+// redactor does nothing.
 type redactor struct{ values scrub.Set }
 
-// minRedactBytes is how long, in bytes, a text is that can be told from others: what is
-// shorter stands in every second sentence, and says nothing there.
+// minRedactBytes is the length of the shortest value that is redacted. Shorter ones occur by chance
+// in ordinary text, where they reveal nothing.
 const minRedactBytes = 4
 
-// add remembers all that stands in v.
+// add remembers the strings and numbers in v.
 func (c *redactor) add(v any) {
 	if c == nil {
 		return
@@ -28,7 +28,7 @@ func (c *redactor) add(v any) {
 	}
 }
 
-// scrub takes everything that was told out of a text.
+// scrub removes the remembered values from text.
 func (c *redactor) scrub(text string) string {
 	if c == nil {
 		return text
@@ -36,7 +36,7 @@ func (c *redactor) scrub(text string) string {
 	return c.values.Scrub(text)
 }
 
-// redactableTexts are the texts and numbers in v that can be told from others.
+// redactableTexts returns the strings and numbers in v that are at least minRedactBytes long.
 func redactableTexts(v any) []string {
 	var texts []string
 	model.Walk(v, func(v model.Value) bool {
@@ -68,7 +68,7 @@ func formsOfAll(texts []string) []string {
 	return forms
 }
 
-// containsAny reports whether one of the forms stands in v, as a key as well.
+// containsAny reports whether a value or a map key in v contains one of forms.
 func containsAny(v any, forms []string) bool {
 	if len(forms) == 0 {
 		return false

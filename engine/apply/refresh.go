@@ -16,8 +16,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Refresh reads every recorded node and compares. It never changes the world; without
-// Record it changes nothing at all and needs no lock (RF-1).
+// Refresh compares every row with its live resource. It never modifies a resource. Without Record
+// it also writes no state and needs no lock (RF-1).
 type Refresh struct {
 	Provider    func(name string) (Provider, bool)
 	Schemas     *model.Schemas
@@ -27,9 +27,9 @@ type Refresh struct {
 	Source      fs.FS // model.Request.Source of every read; may be nil
 	Parallelism int
 	NodeTimeout time.Duration // of one read
-	DrainGrace  time.Duration // for a read that was told to stop
+	DrainGrace  time.Duration // how long a cancelled read may take to return
 	Secrets     Secrets
-	Record      *Record // nil = what is found is only reported
+	Record      *Record // nil = report only
 	// Prune forgets rows whose resource is gone; it does nothing without Record (RF-8).
 	Prune bool
 	// SkipProviders names the providers whose rows are neither read nor reported.
@@ -52,8 +52,8 @@ type Drift struct {
 	Nodes []NodeDrift `json:"nodes"` // sorted by id; without those that could not be read
 }
 
-// NodeDrift is the verdict on one node. Observed and Unobserved are the inputs that
-// the read reported and those that it did not, sorted (RF-3).
+// NodeDrift is the result for one node. Observed lists the inputs that the read reported and
+// Unobserved the others, both sorted (RF-3).
 type NodeDrift struct {
 	NodeID     string                `json:"node_id"`
 	Kind       string                `json:"kind"`
@@ -63,8 +63,8 @@ type NodeDrift struct {
 	Warning    string                `json:"warning,omitempty"` // who else owns the object, or may
 }
 
-// FieldDrift is the recorded and the live value of a field, "(sensitive)" on both
-// sides where they may not be shown.
+// FieldDrift holds the recorded and the live value of a field. Both are "(sensitive)" if the field
+// is secret.
 type FieldDrift struct {
 	State any `json:"state"`
 	Live  any `json:"live"`
@@ -72,9 +72,8 @@ type FieldDrift struct {
 
 const hidden = "(sensitive)"
 
-// Run reads all rows. Reads that fail are left out of the result and returned
-// together, the first by id before the others; ctx and a lost lock end the refresh as a
-// whole.
+// Run reads all rows. Failed reads are omitted from the result and returned as one error, in id
+// order. Cancelling ctx or losing the lock ends the whole refresh.
 func (r *Refresh) Run(ctx context.Context, s *state.Snapshot) (*Drift, error) {
 	edges := make(map[string][]string, len(s.Rows))
 	for id, row := range s.Rows {
@@ -91,7 +90,7 @@ func (r *Refresh) Run(ctx context.Context, s *state.Snapshot) (*Drift, error) {
 	return listening.run(ctx, g, s)
 }
 
-// run is Run with secrets that remember what they tell.
+// run implements Run. r.Secrets must have a redactor.
 func (r *Refresh) run(ctx context.Context, g *graph.Graph, s *state.Snapshot) (*Drift, error) {
 	r.sessions = &sessions{
 		find: r.Provider, access: r.Access, owner: r.Owner, schemas: r.Schemas, secrets: r.Secrets, timeout: r.NodeTimeout, grace: r.DrainGrace,
@@ -124,7 +123,7 @@ func (r *Refresh) run(ctx context.Context, g *graph.Graph, s *state.Snapshot) (*
 		return nil, err
 	}
 	slices.SortFunc(drift.Nodes, func(a, b NodeDrift) int { return strings.Compare(a.NodeID, b.NodeID) })
-	for i, failure := range failures { // once all is known that may stand in them
+	for i, failure := range failures { // only now has the redactor seen every secret
 		failures[i] = asError(r.Secrets.scrubbed(failure))
 	}
 	slices.SortFunc(failures, func(a, b *model.Error) int { return strings.Compare(a.NodeID, b.NodeID) })
@@ -134,7 +133,7 @@ func (r *Refresh) run(ctx context.Context, g *graph.Graph, s *state.Snapshot) (*
 	return drift, nil
 }
 
-// sealer is what decides what of the recorded state is a secret.
+// sealer returns the sealer for the snapshot.
 func (r *Refresh) sealer(ctx context.Context, s *state.Snapshot) sealer {
 	return sealer{
 		Secrets: r.Secrets, schemas: r.Schemas, secrecy: plan.NewSecrecy(r.Schemas, nil, s), values: r.Secrets.recorded(ctx, s), outputs: s.Outputs,
@@ -142,8 +141,8 @@ func (r *Refresh) sealer(ctx context.Context, s *state.Snapshot) sealer {
 	}
 }
 
-// node reads one row. What does not open is an error: a provider that is not told of it may
-// find nothing, and what is not known is never missing.
+// node refreshes one row. A value that cannot be decrypted is an error: without it the provider
+// might not find the resource, which would then wrongly count as missing.
 func (r *Refresh) node(ctx context.Context, s *state.Snapshot, row *state.Row, seal sealer) (*NodeDrift, error) {
 	outputs, err := r.Secrets.plainOutputs(row)
 	if err != nil {
@@ -173,7 +172,7 @@ func (r *Refresh) node(ctx context.Context, s *state.Snapshot, row *state.Row, s
 	return found, r.Record.commit(ctx, actionRefresh, seal, r.batch(seal, row, outputs, exists, changed))
 }
 
-// read asks the provider, within the time of a node.
+// read reads the row's resource within NodeTimeout.
 func (r *Refresh) read(ctx context.Context, row *state.Row, inputs, outputs map[string]any) (model.Observed, bool, error) {
 	return r.sessions.read(ctx, row, &model.Request{
 		Node: model.NodeOf(row.ID), Attempt: row.Attempt, Inputs: inputs, Source: r.Source,
@@ -181,8 +180,8 @@ func (r *Refresh) read(ctx context.Context, row *state.Row, inputs, outputs map[
 	})
 }
 
-// compare overlays the inputs that the provider was handed with the recorded outputs
-// and looks at the keys that the read reported (RF-2). It returns what differs.
+// compare compares each key that the read reported with the recorded output or, if there is none,
+// with the input (RF-2). It fills in found and returns the live values that differ.
 func (r *Refresh) compare(found *NodeDrift, seal sealer, row *state.Row, inputs, outputs map[string]any, live model.Observed) map[string]any {
 	secret := seal.hiddenFields(row, outputs, live)
 	changed := map[string]any{}
@@ -193,7 +192,7 @@ func (r *Refresh) compare(found *NodeDrift, seal sealer, row *state.Row, inputs,
 		}
 		_, input := row.Properties[key]
 		if ok && inSync(r.Schemas.Type(row.Type), key, recorded, now) || !ok && input {
-			continue // in sync, or what it was is not known
+			continue // in sync, or the recorded value is unknown
 		}
 		changed[key] = now
 		drift := FieldDrift{State: recorded, Live: now}
@@ -210,8 +209,8 @@ func (r *Refresh) compare(found *NodeDrift, seal sealer, row *state.Row, inputs,
 	return changed
 }
 
-// inSync compares a value with what a read found, by the equality that its field declares
-// (providers.md 1.4); exactly, where the type or the field is not declared.
+// inSync reports whether want equals live under the field's declared equality (providers.md 1.4).
+// Unknown types and fields are compared exactly.
 func inSync(schema *model.ResourceType, field string, want, live any) bool {
 	if same := ir.Equal(want, live); same || schema == nil {
 		return same
@@ -220,7 +219,7 @@ func inSync(schema *model.ResourceType, field string, want, live any) bool {
 	return ir.Equal(equality.Normalize(f, want), equality.Normalize(f, live))
 }
 
-// coverage are the inputs that a read reported and those that it did not, sorted (RF-3).
+// coverage splits the inputs into those that a read reported and the others, both sorted (RF-3).
 func coverage(properties map[string]any, live model.Observed) (observed, unobserved []string) {
 	observed, unobserved = []string{}, []string{}
 	for field := range properties {

@@ -9,21 +9,21 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// create calls create for a row that is written ahead; proved says whether that write came
-// right before. left is what an earlier try of this very create recorded. Outputs beside an
-// error stay on the row.
+// create calls the provider's Create for a write-ahead row. proved says whether that write came
+// immediately before. left is the row of an earlier try of the same create, or nil. Outputs
+// returned with an error are saved on the row.
 func (cl *caller) create(ctx context.Context, row *state.Row, inputs map[string]any, left *state.Row, proved bool) error {
 	return cl.createOrWithdraw(ctx, row, inputs, left, proved, state.Batch{DeleteRows: []string{row.ID}})
 }
 
-// createReplacement is make for the new half of a create-first replace. If nothing is made, old is
-// the row of the node again.
+// createReplacement is like create, for the new half of a create-first replace. If the create is
+// withdrawn, old becomes the node's row again.
 func (cl *caller) createReplacement(ctx context.Context, row *state.Row, inputs map[string]any, left, old *state.Row) error {
 	return cl.createOrWithdraw(ctx, row, inputs, left, writtenAhead, state.Batch{PutRows: []*state.Row{old}, DeletePending: []string{row.ID}})
 }
 
-// createOrWithdraw writes withdrawal if the create made nothing, because the object is somebody else's
-// (providers.md 1.7, rule 3) or because its first try had no effect.
+// createOrWithdraw calls Create, and commits withdrawal to undo the write-ahead if nothing was
+// created: the object has another owner (providers.md 1.7, rule 3), or a first try had no effect.
 func (cl *caller) createOrWithdraw(ctx context.Context, row *state.Row, inputs map[string]any, left *state.Row, proved bool, withdrawal state.Batch) error {
 	cl.ledger.note(func() { cl.ledger.tried[row.ID] = true })
 	request := cl.request(row, inputs, left)
@@ -41,7 +41,7 @@ func (cl *caller) createOrWithdraw(ctx context.Context, row *state.Row, inputs m
 		return cl.journal.commitAfterFailure(err, state.Batch{PutRows: []*state.Row{row}})
 	case !foreign && !untouched:
 		return err
-	case outputs == nil: // there were some, which cannot be stored
+	case outputs == nil: // the provider returned outputs that cannot be stored
 		return err
 	case foreign:
 		err = withHint(err, "nothing was made; import the object that exists, or choose another name")
@@ -55,8 +55,8 @@ func (cl *caller) createOrWithdraw(ctx context.Context, row *state.Row, inputs m
 	return cl.journal.commitAfterFailure(err, withdrawal)
 }
 
-// request is the argument of a call; recorded is nil for a node without a row. Recorded
-// outputs that do not open are absent: what the call cannot do without was looked at before.
+// request builds the request for a call. recorded is nil for a node without a row. Outputs that
+// cannot be decrypted are omitted; callers have already checked those that the call needs.
 func (cl *caller) request(row *state.Row, inputs map[string]any, recorded *state.Row) *model.Request {
 	schema := cl.Schemas.Type(row.Type)
 	r := &model.Request{Node: model.NodeOf(row.ID), Attempt: row.Attempt, Inputs: schema.Coerce(inputs), Source: cl.Source}
@@ -70,7 +70,7 @@ func (cl *caller) request(row *state.Row, inputs map[string]any, recorded *state
 	return r
 }
 
-// madeRequest is a request about what this run made or changed.
+// madeRequest builds a request for a resource that this run created or updated.
 func (cl *caller) madeRequest(row *state.Row, made, inputs map[string]any) *model.Request {
 	schema := cl.Schemas.Type(row.Type)
 	return &model.Request{
@@ -79,8 +79,8 @@ func (cl *caller) madeRequest(row *state.Row, made, inputs map[string]any) *mode
 	}
 }
 
-// destroyOld destroys the old half of a replace; its entry goes once that is confirmed
-// and before anything is made that could bear the same identity (EX-13).
+// destroyOld destroys the old half of a replace and then removes its pending destroy. The removal
+// must precede any create that could reuse the identity (EX-13).
 func (cl *caller) destroyOld(ctx context.Context, entry *state.PendingDestroy, proved bool) error {
 	if err := cl.destroy(ctx, entry.Row, proved); err != nil {
 		return err
@@ -88,9 +88,8 @@ func (cl *caller) destroyOld(ctx context.Context, entry *state.PendingDestroy, p
 	return cl.journal.commit(state.Batch{DeletePending: []string{entry.NodeID}})
 }
 
-// destroy calls the provider for a recorded half, rebuilt from its row against what
-// was recorded when the run started; inputs that cannot be resolved any more are
-// absent. A data source is only forgotten.
+// destroy calls the provider's Delete for a row. Its inputs are resolved against the state at the
+// start of the run, and those that no longer resolve are omitted. A data source needs no call.
 func (cl *caller) destroy(ctx context.Context, row *state.Row, proved bool) error {
 	if row.Kind == model.KindData {
 		return nil
@@ -112,9 +111,8 @@ func (cl *caller) destroy(ctx context.Context, row *state.Row, proved bool) erro
 	return err
 }
 
-// deletable is an error if what a row stands for could not be found because something that
-// is recorded of it does not open. It is asked before anything is written as well, so that
-// the row stays as it is.
+// deletable returns an error if a value needed to locate the row's resource cannot be decrypted. It
+// is also called before the write-ahead, so that a refusal leaves the row unchanged.
 func (cl *caller) deletable(row *state.Row) error {
 	if row.Kind == model.KindData {
 		return nil
@@ -125,7 +123,7 @@ func (cl *caller) deletable(row *state.Row) error {
 	return nil
 }
 
-// overlaid is a copy of recorded outputs with those of a call laid over them.
+// overlaid returns a copy of recorded with outputs merged into it.
 func overlaid(recorded, outputs map[string]any) map[string]any {
 	merged := maps.Clone(recorded)
 	maps.Copy(merged, outputs)

@@ -13,15 +13,15 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// resolver gives references, stack outputs and secret handles their values: as they were when
-// the run started, or as they are now.
+// resolver resolves references, stack outputs and secret handles, either as of the start of the run
+// or with the current outputs.
 type resolver struct {
 	*Run
 	plan    *plan.Plan
 	control *control
 
-	before resolve.Values // what was recorded when the run started
-	// recorded is before without secrets: an unchanged node does not need its own (PL-4).
+	before resolve.Values // the values at the start of the run
+	// recorded is like before but does not resolve secrets, which unchanged nodes do not need (PL-4).
 	recorded resolve.Values
 
 	mu   sync.Mutex
@@ -31,7 +31,7 @@ type resolver struct {
 func newResolver(r *Run, p *plan.Plan, ctl *control) *resolver {
 	res := &resolver{Run: r, plan: p, control: ctl, live: make(map[string]map[string]any, len(p.Snapshot.Rows))}
 	for id, row := range p.Snapshot.Rows {
-		res.live[id], _ = r.Secrets.plainOutputs(row) // what does not open has no value
+		res.live[id], _ = r.Secrets.plainOutputs(row) // outputs that cannot be decrypted are absent
 	}
 	recorded := maps.Clone(res.live)
 	for id := range p.Snapshot.Pending {
@@ -42,14 +42,14 @@ func newResolver(r *Run, p *plan.Plan, ctl *control) *resolver {
 	return res
 }
 
-// publish makes the new outputs of a node known to those that refer to it.
+// publish makes the new outputs of a node available to its dependents.
 func (res *resolver) publish(id string, outputs map[string]any) {
 	res.mu.Lock()
 	defer res.mu.Unlock()
 	res.live[id] = outputs
 }
 
-// rewritten is the row of an unchanged node with what the config says of its lifecycle.
+// rewritten returns the row of an unchanged node with its lifecycle metadata updated from the config.
 func (res *resolver) rewritten(c *plan.Change) (_ *state.Row, err error) {
 	row := *c.Prior
 	if c.Unsealed {
@@ -65,19 +65,19 @@ func (res *resolver) rewritten(c *plan.Change) (_ *state.Row, err error) {
 	return &row, nil
 }
 
-// inputsOf are the inputs that a recorded half was made with, as far as they are known.
+// inputsOf returns the inputs that row was applied with, omitting those that are no longer known.
 func (res *resolver) inputsOf(row *state.Row) map[string]any {
 	return plan.RecordedInputs(row, res.before, res.Secrets.Digests)
 }
 
-// secret is the value of a secret, as the run's session gives it.
+// secret resolves a secret within NodeTimeout.
 func (res *resolver) secret(ref model.SecretRef) (string, error) {
 	ctx, cancel := context.WithTimeout(res.control.writes, res.NodeTimeout)
 	defer cancel()
 	return res.Secrets.Resolve(ctx, ref)
 }
 
-// withSecrets lets values resolve secret handles, where the run can.
+// withSecrets makes values resolve secret handles, if the run has a secret provider.
 func (res *resolver) withSecrets(values resolve.Values) resolve.Values {
 	if res.Secrets.Resolve != nil {
 		values.Secret = res.secret
@@ -85,7 +85,7 @@ func (res *resolver) withSecrets(values resolve.Values) resolve.Values {
 	return values
 }
 
-// values are the outputs as they are now.
+// values returns the current values.
 func (res *resolver) values() resolve.Values {
 	return res.withSecrets(resolve.Values{
 		Output: func(ref model.Reference) (any, bool) {
@@ -98,9 +98,9 @@ func (res *resolver) values() resolve.Values {
 	})
 }
 
-// valuesFor are the outputs as a node sees them: what the config makes it wait for as it is
-// now, and what only an ignored field reads, as it was recorded, as the run found it. Nothing
-// says whether that changes before or after the node does (DF-28).
+// valuesFor returns the values for resolving n. Its declared dependencies have their current
+// outputs. A node that only the recorded value of an ignored field refers to has its outputs from
+// the start of the run, because no edge orders it relative to n (DF-28).
 func (res *resolver) valuesFor(n *ir.Node) resolve.Values {
 	values, declared := res.values(), res.declared(n.ID)
 	if declared == nil || declared == n {
@@ -118,7 +118,7 @@ func (res *resolver) valuesFor(n *ir.Node) resolve.Values {
 	return values
 }
 
-// declared is a node as the config declares it; nil without one.
+// declared returns the config's node for id, or nil.
 func (res *resolver) declared(id string) *ir.Node {
 	if res.plan.Compilation == nil {
 		return nil
@@ -126,7 +126,7 @@ func (res *resolver) declared(id string) *ir.Node {
 	return res.plan.Compilation.Document.Node(id)
 }
 
-// committed is a stack output as it was committed before the run (EX-7).
+// committed returns a stack output as it was committed before the run (EX-7).
 func (res *resolver) committed(key string) (any, bool) {
 	out, ok := res.plan.Snapshot.Outputs[key]
 	if !ok || !model.IsSealed(out.Value) {

@@ -25,11 +25,11 @@ type Run struct {
 	Owner       model.Owner
 	Access      Access
 	Source      fs.FS // model.Request.Source of every call; may be nil
-	Parallelism int   // nodes that are with a provider at once
+	Parallelism int   // maximum number of nodes in a provider call
 	// NodeTimeout bounds the work of one node (EX-3).
 	NodeTimeout time.Duration
-	// Backoff is how long to wait before a state write that found no store is tried again,
-	// and whether it is; nil = it never is.
+	// Backoff returns the delay before a write to an unavailable store is retried, and whether to
+	// retry. If it is nil, writes are not retried.
 	Backoff func(attempt int) (time.Duration, bool)
 	// DrainGrace is how long calls in flight may go on once the run stops, and again
 	// how long a cancelled call may take to return before it is abandoned (GR-17,
@@ -40,26 +40,27 @@ type Run struct {
 	Events     func(Event) // may be nil
 	Gate       Gate        // may be nil
 	Secrets    Secrets
-	// Retain is told how many bytes of memory the outputs of a node take, which the run keeps
-	// until its end. Its error ends the run, after the node was recorded. May be nil.
+	// Retain, if set, is called with the memory size of each node's outputs, which the run holds
+	// until it ends. An error ends the run; the node has been recorded by then.
 	Retain func(ctx context.Context, bytes int64) error
 }
 
-// Gate is asked before the first work of a phase; its error ends the run there (AP-25).
+// Gate is called before a phase starts work. An error ends the run (AP-25).
 type Gate func(ctx context.Context, phase Phase, p *plan.Plan) error
 
-// ErrHandOver is the cause with which the context of a run ends when another process is to
-// go on with it: nothing is undone then, whatever the plan says of failures (EX-37).
+// ErrHandOver is the cancellation cause for a run that another process will continue. Nothing is
+// rolled back, regardless of the plan's failure mode (EX-37).
 var ErrHandOver = errors.New("the run is handed over")
 
-// Apply runs the plan. The report is returned beside an error as well (EX-34).
+// Apply runs the plan. It returns a report even on error (EX-34).
 //
-// A failure, a lost lock and the end of ctx stop the run: no further node starts, calls
-// in flight may finish and are recorded. What phases 0 and 1 did is then undone, if the
-// plan says so (EX-23), unless the lock is lost (EX-28) or ctx ended with ErrHandOver; the
-// row of the node that failed stays as it was written ahead (EX-26). The end of ctx is an
-// InterruptedRunError, a lost lock a LeaseLostError, or the FencedWriteError that showed
-// it.
+// A failure, a lost lock or the cancellation of ctx stops the run: no new node starts, and calls in
+// flight may finish and are recorded. Phases 0 and 1 are then rolled back if the plan asks for it
+// (EX-23), unless the lock is lost (EX-28) or the cause is ErrHandOver. The failed node keeps its
+// write-ahead row (EX-26).
+//
+// Cancellation returns an InterruptedRunError. A lost lock returns a LeaseLostError, or the
+// FencedWriteError that revealed it.
 func (r *Run) Apply(ctx context.Context, p *plan.Plan) (*Report, error) {
 	x := r.begin(ctx, p)
 	defer x.control.end()
@@ -86,8 +87,8 @@ type execution struct {
 	changes map[string]*plan.Change
 }
 
-// parts are what phases, tasks and the saga work with. Each part guards its own state and
-// uses only those that are listed before it.
+// parts holds the components shared by phases, tasks and the saga. Each synchronizes its own state
+// and uses only those listed before it.
 type parts struct {
 	*Run
 	plan      *plan.Plan
@@ -109,7 +110,7 @@ func (r *Run) begin(ctx context.Context, p *plan.Plan) *execution {
 	return x
 }
 
-// newExecution is a run that has not begun.
+// newExecution assembles the parts of a run without starting it.
 func newExecution(r *Run, p *plan.Plan) *execution {
 	r = r.withRedactor()
 	x := &execution{parts: &parts{Run: r, plan: p}, changes: make(map[string]*plan.Change, len(p.Changes))}
@@ -132,8 +133,8 @@ func newExecution(r *Run, p *plan.Plan) *execution {
 	return x
 }
 
-// claimUnchanged notes which node keeps which object through the run. Nodes that are made or
-// changed are noted when their inputs are known.
+// claimUnchanged claims the addresses of the unchanged nodes. Other nodes claim theirs once their
+// inputs are resolved.
 func (x *execution) claimUnchanged() {
 	for i := range x.plan.Changes {
 		c := &x.plan.Changes[i]
@@ -143,15 +144,15 @@ func (x *execution) claimUnchanged() {
 	}
 }
 
-// withRedactor is the run with secrets that remember what it is told.
+// withRedactor returns a copy of r whose Secrets have a new redactor.
 func (r *Run) withRedactor() *Run {
 	out := *r
 	out.Secrets = r.Secrets.withRedactor()
 	return &out
 }
 
-// phases runs one phase after the other, each only if all before it succeeded (EX-1).
-// Only what the first two did can be undone.
+// phases runs the phases in order and stops at the first failure (EX-1). Only the first two can be
+// rolled back.
 func (x *execution) phases(ctx context.Context) error {
 	if err := x.openProviders(); err != nil {
 		return err
@@ -213,7 +214,7 @@ func (x *execution) checkInputs(session *model.Session, schema *model.ResourceTy
 	return e
 }
 
-// enterPhase asks the lock and the gate whether a phase may begin.
+// enterPhase checks ctx, the lock and the gate before a phase begins.
 func (x *execution) enterPhase(ctx context.Context, phase Phase) error {
 	if ctx.Err() != nil {
 		return interrupted(ctx)
@@ -227,7 +228,8 @@ func (x *execution) enterPhase(ctx context.Context, phase Phase) error {
 	return x.Gate(ctx, phase, x.plan)
 }
 
-// walk runs work over a graph and says what ended it.
+// walk runs work for each node of g. It returns a lost lock in preference to node failures, and
+// those in preference to an interruption.
 func (x *execution) walk(g *graph.Graph, reverse bool, work func(t *task, id string) error) error {
 	err := g.Pipeline(x.control.stopped, x.Parallelism, lookaheadFor(x.Parallelism), reverse, func(id string, slot *graph.Slot) error {
 		err := work(&task{parts: x.parts, slot: slot}, id)
@@ -247,8 +249,8 @@ func (x *execution) walk(g *graph.Graph, reverse bool, work func(t *task, id str
 	return err
 }
 
-// grouped is an error with those that happened beside it. That the store takes no write is said
-// once, though every node that was at work met it.
+// grouped returns a copy of first with others attached, except for lock losses. If first is a store
+// failure, other store failures are dropped too, since every running node reports one.
 func grouped(first *model.Error, others []*model.Error) error {
 	e := *first
 	e.AlsoFailed = slices.Clone(first.AlsoFailed)
@@ -263,7 +265,7 @@ func grouped(first *model.Error, others []*model.Error) error {
 	return &e
 }
 
-// asError is err as the engine's own type.
+// asError returns the *model.Error in err's chain, or wraps err in a new one.
 func asError(err error) *model.Error {
 	if e, ok := errors.AsType[*model.Error](err); ok {
 		return e
@@ -271,7 +273,7 @@ func asError(err error) *model.Error {
 	return model.Errorf(model.AtlantideError, model.ClassUnknown, "%w", err)
 }
 
-// interrupted is the error of a run that was told to end; a rollback says more.
+// interrupted returns the error of a cancelled run. A rollback replaces its message.
 func interrupted(ctx context.Context) *model.Error {
 	e := model.Errorf(model.InterruptedRunError, model.ClassUnknown,
 		"the run was interrupted; what was done is recorded and nothing was undone; plan again to see what is left")

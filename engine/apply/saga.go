@@ -15,17 +15,17 @@ import (
 // saga undoes a run that failed, one step at a time, after every node has returned.
 type saga struct {
 	*parts
-	restored map[string]map[string]any // outputs of what undos created again
-	remade   map[string]bool           // of these, whether they have other outputs than were recorded
+	restored map[string]map[string]any // outputs of the nodes that the rollback recreated
+	remade   map[string]bool           // whether those outputs differ from the recorded ones
 }
 
 func newSaga(p *parts) *saga {
 	return &saga{parts: p, restored: map[string]map[string]any{}, remade: map[string]bool{}}
 }
 
-// rollback undoes what phases 0 and 1 did, the latest first, and returns the failure with
-// what went wrong on the way back (EX-23, EX-24, EX-31). It does not run when the lock is
-// lost, nor when the run is handed over. The end of the run's context does not end it.
+// rollback undoes phases 0 and 1 in reverse order and returns failure with any rollback errors
+// attached (EX-23, EX-24, EX-31). It is skipped if the lock is lost or the run is handed over; see
+// skipReason. Cancelling ctx does not stop it.
 func (s *saga) rollback(ctx context.Context, failure error) error {
 	if s.plan.OnFailure != plan.OnFailureRollback {
 		return failure
@@ -57,10 +57,10 @@ func (s *saga) rollback(ctx context.Context, failure error) error {
 	return s.finalError(failure, failures)
 }
 
-// errNotRetained is in the chain of the error of a run that cannot keep what its nodes gave.
+// errNotRetained is wrapped by the error of a run whose Retain hook failed.
 var errNotRetained = errors.New("there is no memory for what they take")
 
-// skipReason is why a rollback must not begin; "" if it may.
+// skipReason returns why the rollback must not start, or "".
 func (s *saga) skipReason(ctx context.Context, failure error) string {
 	if errors.Is(context.Cause(ctx), ErrHandOver) {
 		return "the run was handed over to another process, which goes on from what is recorded"
@@ -80,7 +80,8 @@ func (s *saga) skipReason(ctx context.Context, failure error) string {
 	return ""
 }
 
-// withLockLoss puts the loss of the lock before what failed beside it.
+// withLockLoss makes a lost lock the primary error, with failure attached. If the lock is held it
+// returns failure.
 func (s *saga) withLockLoss(failure error) error {
 	lost := s.control.loss()
 	if lost == nil || model.IsKind(failure, model.LeaseLostError) || model.IsKind(failure, model.FencedWriteError) {
@@ -89,7 +90,7 @@ func (s *saga) withLockLoss(failure error) error {
 	return grouped(asError(lost), []*model.Error{asError(failure)})
 }
 
-// abortReason is why a rollback that has begun must not go on; "" if it may.
+// abortReason returns why a running rollback must stop, or "".
 func (s *saga) abortReason() string {
 	switch {
 	case s.control.loss() != nil:
@@ -106,8 +107,8 @@ func (s *saga) notAttempted(undos []undo, reason string) {
 	}
 }
 
-// undoAndReport undoes one thing and reports it. The undo is shielded: its calls end with the
-// node's time or the lock alone (EX-30).
+// undoAndReport runs one undo and reports the result. Only the node timeout or a lost lock cancels
+// its calls (EX-30).
 func (s *saga) undoAndReport(u undo) *model.Error {
 	s.ledger.note(func() {
 		if !slices.Contains(s.ledger.report.RolledBack, u.id) {
@@ -134,7 +135,8 @@ func (s *saga) undoAndReport(u undo) *model.Error {
 	return e
 }
 
-// finalError is the failure of a run with those of its rollback; never another one.
+// finalError returns failure with the rollback's errors attached. They never replace it as the
+// primary error.
 func (s *saga) finalError(failure error, failures []*model.Error) error {
 	e := *asError(failure)
 	if e.Kind == model.InterruptedRunError && e.NodeID == "" {
@@ -151,9 +153,9 @@ func (s *saga) finalError(failure error, failures []*model.Error) error {
 	return &e
 }
 
-// poison marks the present row of a node before its undo, so that a rollback which dies
-// half-way is visible to the next plan (EX-25). What a create made is marked as being
-// made: its undo may take it away. It reports whether the write proved the fence.
+// poison marks a node's row before its undo, so that the next plan notices a rollback that crashed
+// halfway (EX-25). If the undo deletes the object, the row is also marked unconfirmed. proved
+// reports whether the write verified the fence.
 func (s *saga) poison(u undo) (proved bool, err error) {
 	row := s.journal.row(u.id)
 	if row == nil {
@@ -161,7 +163,7 @@ func (s *saga) poison(u undo) (proved bool, err error) {
 	}
 	marked := *row
 	marked.UpdatedAt = s.Now()
-	if row.Status == state.StatusCreated { // one that is being made is visible as it is
+	if row.Status == state.StatusCreated { // an unconfirmed row is planned anyway
 		marked.InputHash = ""
 	}
 	if u.kind == undoCreated || u.kind == undoReplacedFirst {
@@ -178,9 +180,10 @@ func (s *saga) poison(u undo) (proved bool, err error) {
 	return notWrittenAhead, nil // the undo goes on (EX-29)
 }
 
-// staleDependents are the rows that were made from a node whose undo gave it other outputs,
-// marked: they were undone before it, against what is gone now (EX-27). They are written with
-// its own row, for once that has the new outputs only what reads them looks different.
+// staleDependents returns poisoned copies of the rows that depend on a node which the rollback
+// recreated with different outputs. They were rolled back earlier, against the old outputs (EX-27).
+// They must be written together with the node's row: afterwards, a plan would notice only those
+// that read a changed output.
 func (s *saga) staleDependents(id string) []*state.Row {
 	seen := map[string]bool{id: true}
 	var stale []*state.Row
@@ -195,7 +198,7 @@ func (s *saga) staleDependents(id string) []*state.Row {
 			seen[row.ID] = true
 			frontier = append(frontier, row.ID)
 			if row.Status != state.StatusCreated {
-				continue // the next plan makes it in any case, and with the attempt that it has
+				continue // the next plan creates it anyway, with its recorded attempt
 			}
 			marked := *row
 			marked.InputHash, marked.UpdatedAt = "", s.Now()
@@ -205,7 +208,7 @@ func (s *saga) staleDependents(id string) []*state.Row {
 	return stale
 }
 
-// sameOutputs reports whether a re-create gave what was recorded.
+// sameOutputs reports whether a recreated node has the outputs recorded in prior.
 func (s *saga) sameOutputs(prior *state.Row, outputs map[string]any) bool {
 	was, err := s.Secrets.plainOutputs(prior)
 	return err == nil && ir.Equal(was, outputs)

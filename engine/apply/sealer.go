@@ -10,23 +10,23 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// sealer decides what is a secret in what is recorded, and encrypts it.
+// sealer decides which outputs are secret and encrypts them.
 type sealer struct {
 	Secrets
 	schemas *model.Schemas
 	secrecy *plan.Secrecy
 	values  resolve.Values
-	// stored is a row as it lies in the store, nil without one; outputs are those that are
-	// committed.
+	// stored returns a row as it is in the store, or nil. outputs holds the committed stack outputs.
 	stored  func(id string) *state.Row
 	outputs map[string]state.Output
 }
 
-// row is a row as it may be written: sensitive outputs encrypted, and those in which a
-// secret of the run turned up or one that its node was made with (SC-9, SC-10). What lies
-// sealed once is sealed again, whoever knows the secret in it. The row itself stays as it is.
-// What is sealed already, as in a row that is written back, is left alone. Without a recorder
-// nothing is sealed, and what would be is told all the same: it may stand in an error.
+// row returns row with its secret outputs encrypted, without modifying the argument (SC-9, SC-10).
+// An output is secret if it is sensitive, derives from a secret, contains a secret of the run or of
+// the node's inputs, or is sealed in the stored row. Values that are already sealed are left alone.
+//
+// Without a Recorder nothing is encrypted, but the values are still added to the redactor, since
+// they may appear in an error.
 func (s sealer) row(row *state.Row) (*state.Row, error) {
 	var outputs map[string]any
 	was := s.stored(row.ID)
@@ -56,7 +56,7 @@ func (s sealer) row(row *state.Row) (*state.Row, error) {
 	return &out, nil
 }
 
-// secretOf decides which outputs of a row are secret; of a type that is not known, all are.
+// secretOf returns a predicate for the secret outputs of row. All outputs of an unknown type are secret.
 func (s sealer) secretOf(row *state.Row) func(name string, v any) bool {
 	schema := s.schemas.Type(row.Type)
 	if schema == nil {
@@ -64,12 +64,12 @@ func (s sealer) secretOf(row *state.Row) func(name string, v any) bool {
 	}
 	forms := s.secretForms(schema, row, row.Outputs)
 	return func(name string, v any) bool {
-		f := schema.Field(name) // one from the config's own files is sealed as well, as it is hidden (SC-9)
+		f := schema.Field(name) // a sensitive copy of a config file is hidden, so it is sealed too (SC-9)
 		return f != nil && f.Sensitive || s.derived(schema, name, row) || s.containsSecret(v) || containsAny(v, forms)
 	}
 }
 
-// derived reports whether an output of a row is a secret by what its node is made with (SC-9).
+// derived reports whether an output of row derives from a secret input (SC-9).
 func (s sealer) derived(schema *model.ResourceType, name string, row *state.Row) bool {
 	return plan.Derived(schema, name, row.Properties, func(v any) bool {
 		found := s.namesSecret(v)
@@ -83,16 +83,16 @@ func (s sealer) derived(schema *model.ResourceType, name string, row *state.Row)
 	})
 }
 
-// fromSource reports whether an output is a copy of one of the config's own files, which lies
-// sealed and is as open as the config all the same.
+// fromSource reports whether an output is a copy of one of the config's files. Such an output is
+// stored sealed but is no more secret than the config.
 func fromSource(schemas *model.Schemas, ref model.Reference) bool {
 	schema := schemas.Type(model.TypeOf(ref.NodeID))
 	return schema != nil && schema.Field(ref.Output) != nil && schema.Field(ref.Output).FromSource
 }
 
-// hiddenFields decides which fields of a row a report does not show: those that are
-// sensitive, that are made from what is, that lie sealed, and in which a secret turned up. All
-// are the values of the row that are known, by field.
+// hiddenFields returns a predicate for the fields of row that a report must hide: those that are
+// sensitive, derive from a sensitive value, are sealed or contain a secret. all holds the known
+// values of the row, by field.
 func (s sealer) hiddenFields(row *state.Row, all ...map[string]any) func(field string, values ...any) bool {
 	schema := s.schemas.Type(row.Type)
 	if schema == nil {
@@ -106,8 +106,8 @@ func (s sealer) hiddenFields(row *state.Row, all ...map[string]any) func(field s
 	}
 }
 
-// secretForms are the secrets that what belongs to a row may repeat: its own, and those that its
-// node is made with.
+// secretForms returns all encodings of the secrets that a row's values may contain: its own
+// sensitive values and those that it reads from upstream.
 func (s sealer) secretForms(schema *model.ResourceType, row *state.Row, all ...map[string]any) []string {
 	known := s.upstreamSecrets(row.Properties)
 	for _, values := range all {
@@ -120,14 +120,14 @@ func (s sealer) secretForms(schema *model.ResourceType, row *state.Row, all ...m
 	return formsOfAll(known)
 }
 
-// declaredSensitive reports whether a type keeps a field secret; what comes from the config's own
-// files is as open as the config.
+// declaredSensitive reports whether the schema declares a field sensitive. Copies of the config's
+// files do not count, being no more secret than the config.
 func declaredSensitive(schema *model.ResourceType, field string) bool {
 	f := schema.Field(field)
 	return f != nil && f.Sensitive && !f.FromSource
 }
 
-// upstreamSecrets are the sensitive values of others that a node is made with.
+// upstreamSecrets returns the values of the secret node outputs and stack outputs that properties read.
 func (s sealer) upstreamSecrets(properties map[string]any) []string {
 	var texts []string
 	model.Walk(properties, func(v model.Value) bool {
@@ -146,8 +146,8 @@ func (s sealer) upstreamSecrets(properties map[string]any) []string {
 	return texts
 }
 
-// isSecretOutput reports whether an output is a secret: its type says so, or is not known, or it is
-// derived from one, or it lies sealed.
+// isSecretOutput reports whether an output is declared sensitive, belongs to an unknown type,
+// derives from a secret or is stored sealed.
 func (s sealer) isSecretOutput(ref model.Reference) bool {
 	schema := s.schemas.Type(model.TypeOf(ref.NodeID))
 	if schema == nil || declaredSensitive(schema, ref.Output) || s.secrecy.Output(ref) {
@@ -157,8 +157,8 @@ func (s sealer) isSecretOutput(ref model.Reference) bool {
 	return row != nil && model.IsSealed(row.Outputs[ref.Output])
 }
 
-// sensitive reports whether a value is made from a sensitive field, from a type that is not
-// known, from a secret, or from a committed output that is sensitive (EX-19).
+// sensitive reports whether v reads a sensitive field, an unknown type, a secret or a sensitive
+// stack output (EX-19).
 func (s sealer) sensitive(v any) bool {
 	found := s.namesSecret(v)
 	model.Walk(v, func(v model.Value) bool {
@@ -171,7 +171,7 @@ func (s sealer) sensitive(v any) bool {
 	return found
 }
 
-// namesSecret reports whether a value names a secret, or a committed output that is sensitive.
+// namesSecret reports whether v contains a secret handle or reads a sensitive stack output.
 func (s sealer) namesSecret(v any) bool {
 	found := model.HoldsSecret(v)
 	model.Walk(v, func(v model.Value) bool {

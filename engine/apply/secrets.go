@@ -9,24 +9,25 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Secrets is what a run may use of secrets and of key material. The zero value has
-// neither: no handle resolves, nothing is sealed.
+// Secrets gives a run access to secrets and keys. With the zero value, no secret resolves and
+// nothing is sealed.
 type Secrets struct {
-	// Resolve gives the value that a handle names; nil = no handle has one.
+	// Resolve returns the value of a secret. If it is nil, no secret resolves.
 	Resolve  func(ctx context.Context, ref model.SecretRef) (string, error)
-	Digests  plan.SecretDigests // compares what was recorded; nil = there is no key
-	Unsealer plan.Unsealer      // nil = what is sealed is not readable
+	Digests  plan.SecretDigests // compares recorded digests; nil = there is no key
+	Unsealer plan.Unsealer      // nil = sealed values are unreadable
 	Recorder Recorder           // nil = secrets leave no digest, and nothing is sealed
-	// Scrub takes the secrets of the run out of a text that leaves it; nil = there are none.
+	// Scrub removes the run's secrets from text that is published. It may be nil if there are none.
 	Scrub func(text string) string
-	// Holds reports whether a secret of the run stands whole in a text. Scrub takes more out
-	// of what is only read; what is sealed stays so. nil = what Scrub changes does.
+	// Holds reports whether text contains a complete secret of the run. It decides what is sealed,
+	// which is permanent, so it matches less than Scrub. If it is nil, any text that Scrub changes
+	// counts.
 	Holds func(text string) bool
 
-	redactor *redactor // of the run; nil = nobody listens yet
+	redactor *redactor // nil until withRedactor
 }
 
-// withRedactor are the secrets of one run, which remembers what it is told.
+// withRedactor returns a copy of s for one run, which remembers the secret values that it sees.
 func (s Secrets) withRedactor() Secrets {
 	s.redactor = &redactor{}
 	if resolve := s.Resolve; resolve != nil {
@@ -42,8 +43,8 @@ func (s Secrets) withRedactor() Secrets {
 	return s
 }
 
-// scrub takes out of a text what may not leave the run: whole values first, in which there
-// may be others that nobody knows any more.
+// scrub removes secrets from text. The redactor runs first, while its values are still intact: they
+// may embed secrets that Scrub no longer knows.
 func (s Secrets) scrub(text string) string {
 	if text == "" {
 		return ""
@@ -55,17 +56,17 @@ func (s Secrets) scrub(text string) string {
 	return text
 }
 
-// Recorder makes what a run writes of secrets.
+// Recorder produces the digests and ciphertexts that a run stores.
 type Recorder interface {
-	// RecordDigest is the digest of a secret within a scope, to be stored (SC-13).
+	// RecordDigest returns the digest to store for a secret within a scope (SC-13).
 	RecordDigest(text, scope string) (string, error)
-	// Seal is v as it may lie in a store, bound to where it lies: owner is the uid of a row
-	// and field its output, or owner is the key of a committed output and field is "".
+	// Seal encrypts v and binds it to its location. For a node output, owner is the row's uid and
+	// field the output's name. For a stack output, owner is its key and field is "".
 	Seal(v any, owner, field string) (any, error)
 }
 
-// secretDigests are the digests that a row keeps of its node's secrets, and of the outputs
-// of others that it reads (PL-7, PL-10).
+// secretDigests returns the digests that a row stores for the node's secrets and the stack outputs
+// that it reads (PL-7, PL-10).
 func (s Secrets) secretDigests(c *plan.Change, uid string, committed map[string]state.Output, resolve func(model.SecretRef) (string, error)) (map[string]string, error) {
 	digests := plan.StackOutputDigests(c.Desired, committed)
 	if s.Recorder == nil {
@@ -91,7 +92,7 @@ func (s Secrets) secretDigests(c *plan.Change, uid string, committed map[string]
 	return digests, nil
 }
 
-// salt makes salted digests of references; nil without a recorder.
+// salt returns the function that computes salted reference digests, or nil without a Recorder.
 func (s Secrets) salt() func(text, scope string) (string, error) {
 	if s.Recorder == nil {
 		return nil
@@ -99,7 +100,7 @@ func (s Secrets) salt() func(text, scope string) (string, error) {
 	return s.Recorder.RecordDigest
 }
 
-// containsSecret reports whether a secret of the run stands in v.
+// containsSecret reports whether a string or a map key in v contains a secret of the run.
 func (s Secrets) containsSecret(v any) bool {
 	holds := s.Holds
 	if holds == nil && s.Scrub != nil {
@@ -123,8 +124,8 @@ func (s Secrets) containsSecret(v any) bool {
 	return found
 }
 
-// plainOutputs are the outputs of a row in plaintext. What does not open is an error, and left
-// out of what is returned beside it.
+// plainOutputs returns the decrypted outputs of row. If some cannot be decrypted, it returns the
+// others and an error.
 func (s Secrets) plainOutputs(row *state.Row) (map[string]any, error) {
 	outputs := outputsOf(row)
 	var failure error
@@ -159,8 +160,8 @@ func (s Secrets) unseal(v any, owner, field string) (any, error) {
 	return plain, err
 }
 
-// scrubbed is an error without the secrets of the run (EX-41): itself, where there is nothing
-// to take out. It stays what it was for errors.Is, and for errors.As of the engine's own type.
+// scrubbed returns err with the run's secrets removed, or err itself if it contains none (EX-41).
+// The result still supports errors.Is, and errors.As for *model.Error.
 func (s Secrets) scrubbed(err error) error {
 	if err == nil {
 		return nil
@@ -169,9 +170,9 @@ func (s Secrets) scrubbed(err error) error {
 	return clean
 }
 
-// clean also reports whether it had to change anything.
+// clean is like scrubbed, and also reports whether it changed err.
 func (s Secrets) clean(err error) (changed bool, clean error) {
-	if typed, is := err.(*model.Error); is { //nolint:errorlint // what wraps one is more than it
+	if typed, is := err.(*model.Error); is { //nolint:errorlint // a wrapper has its own text to scrub
 		return s.cleanError(typed)
 	}
 	for _, inner := range unwrapped(err) {
@@ -189,7 +190,7 @@ func (s Secrets) clean(err error) (changed bool, clean error) {
 	return true, q
 }
 
-// unwrapped are the errors that one wraps or joins.
+// unwrapped returns the errors that err directly wraps or joins.
 func unwrapped(err error) []error {
 	switch err := err.(type) { //nolint:errorlint // one step of the chain
 	case interface{ Unwrap() []error }:
@@ -228,11 +229,11 @@ func (s Secrets) cleanError(e *model.Error) (changed bool, clean *model.Error) {
 	return true, &out
 }
 
-// scrubbedError is an error of others with another text.
+// scrubbedError replaces the message of an error that is not a *model.Error.
 type scrubbedError struct {
 	text  string
 	err   error
-	typed *model.Error // the engine's own in it, scrubbed; nil = none
+	typed *model.Error // the scrubbed *model.Error in err's chain, or nil
 }
 
 func (q scrubbedError) Error() string { return q.text }
@@ -247,7 +248,7 @@ func (q scrubbedError) As(target any) bool {
 	return ok && q.typed != nil
 }
 
-// scrubbedDetail is the detail of an event without the secrets of the run.
+// scrubbedDetail returns the detail of an event without the secrets of the run.
 func (s Secrets) scrubbedDetail(detail map[string]any) map[string]any {
 	if detail == nil {
 		return nil

@@ -18,15 +18,15 @@ type sessions struct {
 	access  Access
 	owner   model.Owner
 	schemas *model.Schemas
-	secrets Secrets       // learn the values of credentials
+	secrets Secrets       // its redactor receives the credential values
 	timeout time.Duration // of an Open or a read
-	grace   time.Duration // for a call that was told to stop
+	grace   time.Duration // how long a cancelled call may take to return
 
 	mu     sync.Mutex
 	opened map[string]func() (*model.Session, error)
 }
 
-// get is the session of a provider. It is opened once, also if that fails.
+// get returns a provider's session, opening it on first use. A failure is cached too.
 func (s *sessions) get(ctx context.Context, name string) (*model.Session, error) {
 	s.mu.Lock()
 	if s.opened == nil {
@@ -56,7 +56,7 @@ func (s *sessions) open(ctx context.Context, name string) (*model.Session, error
 			return nil, err
 		}
 		session, err := provider.Open(ctx, settings, credentials, s.owner)
-		if err == nil && ctx.Err() != nil { // nobody may be waiting any more
+		if err == nil && ctx.Err() != nil { // the caller may have given up
 			closeSession(session)
 			return nil, context.Cause(ctx)
 		}
@@ -68,7 +68,8 @@ func (s *sessions) open(ctx context.Context, name string) (*model.Session, error
 	return cmp.Or(session, &model.Session{}), nil
 }
 
-// occupied reports whether a create may find something in its place; true if nobody can say.
+// occupied reports whether an object may already exist at the address of a create. It returns true
+// if the check fails.
 func (s *sessions) occupied(ctx context.Context, row *state.Row, inputs map[string]any) bool {
 	session, err := s.get(ctx, row.Provider)
 	if err != nil || session.Occupied == nil {
@@ -80,7 +81,7 @@ func (s *sessions) occupied(ctx context.Context, row *state.Row, inputs map[stri
 	return occupied || err != nil
 }
 
-// flush makes durable what the provider of a row has done so far.
+// flush asks the row's provider to make its changes so far durable.
 func (s *sessions) flush(ctx context.Context, row *state.Row) error {
 	session, err := s.get(ctx, row.Provider)
 	if err != nil || session.Flush == nil {
@@ -94,7 +95,8 @@ func (s *sessions) flush(ctx context.Context, row *state.Row) error {
 	return nil
 }
 
-// accessTo gives credentials whose values become secrets of the run (EX-41).
+// accessTo returns a provider's settings and credentials. Credential values are added to the
+// redactor as they are retrieved (EX-41).
 func (s *sessions) accessTo(ctx context.Context, name string) (model.Settings, model.Credentials, error) {
 	if s.access == nil {
 		return nil, model.Credentials{}, nil
@@ -120,7 +122,7 @@ func (s *sessions) close() {
 	}
 }
 
-// closeSession does not let a provider's panic take the result of the run along.
+// closeSession closes session and ignores a panic, so that the run's result is not lost.
 func closeSession(session *model.Session) {
 	defer func() { _ = recover() }()
 	if session != nil && session.Close != nil {
@@ -128,8 +130,7 @@ func closeSession(session *model.Session) {
 	}
 }
 
-// route finds the operations for a row, and tells the request whose the resource is and where
-// it lives.
+// route returns the operations for the row's type, and sets the owner, account and region of request.
 func (s *sessions) route(ctx context.Context, op string, row *state.Row, request *model.Request) (model.Operations, error) {
 	session, err := s.get(ctx, row.Provider)
 	if err != nil {
@@ -150,14 +151,14 @@ func (s *sessions) route(ctx context.Context, op string, row *state.Row, request
 	return operations, chooseAccount(session.Accounts, row, request)
 }
 
-// timeoutError cuts a call that takes longer than its type allows.
+// timeoutError is the cancellation cause of a call that exceeds its type's timeout.
 type timeoutError struct{ after time.Duration }
 
 func (e timeoutError) Error() string {
 	return fmt.Sprintf("it did not finish within %s, the timeout of this operation", e.after)
 }
 
-// deadline is the context of one call, which ends with the timeout that the type declares.
+// deadline returns the context of one call, which ends with the timeout that the type declares.
 func (s *sessions) deadline(ctx context.Context, op string, row *state.Row) (context.Context, context.CancelFunc) {
 	if schema := s.schemas.Type(row.Type); schema != nil {
 		if timeout := schema.Timeouts.Of(op); timeout > 0 {
@@ -167,8 +168,8 @@ func (s *sessions) deadline(ctx context.Context, op string, row *state.Row) (con
 	return context.WithCancel(ctx)
 }
 
-// failedCall is the error of a call that ran in ctx: as failed gives it, with the timeout that
-// cut it, if one did, and with the account and the region that it went to.
+// failedCall is like failed, and adds the request's account and region and, if it cancelled ctx,
+// the operation's timeout.
 func failedCall(ctx context.Context, err error, op string, row *state.Row, request *model.Request) error {
 	if timeout, ok := errors.AsType[timeoutError](context.Cause(ctx)); ok {
 		e := model.Errorf(model.ProviderError, model.ClassTransient, "%s %s of '%s' failed: %v: %w", row.Provider, op, row.Type, timeout, err)
@@ -184,8 +185,8 @@ func failedCall(ctx context.Context, err error, op string, row *state.Row, reque
 	return e
 }
 
-// outcomeUnknown reports whether a call was cut short, so that nobody knows what it did. ctx is
-// that of its node.
+// outcomeUnknown reports whether a call was cancelled or timed out, so that its effect is unknown.
+// ctx is the node's context.
 func outcomeUnknown(ctx context.Context, err error) bool {
 	return ctx.Err() != nil || errors.As(err, new(timeoutError))
 }

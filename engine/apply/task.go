@@ -15,7 +15,7 @@ type task struct {
 	slot *graph.Slot
 }
 
-// node runs the work of one node, when it is its turn and within its time, and reports how it went.
+// node waits for a slot, runs work within NodeTimeout and emits the node's events.
 func (t *task) node(c *plan.Change, work func(ctx context.Context, c *plan.Change) error) error {
 	if !t.slot.Wait() {
 		return nil
@@ -41,7 +41,7 @@ func (t *task) node(c *plan.Change, work func(ctx context.Context, c *plan.Chang
 	return nil
 }
 
-// timed runs the work of one node within its time and notes its failure (EX-3, EX-32).
+// timed waits for a slot, runs work within NodeTimeout and records a failure (EX-3, EX-32).
 func (t *task) timed(c *plan.Change, work func(ctx context.Context, c *plan.Change) error) error {
 	if !t.slot.Wait() {
 		return nil
@@ -58,7 +58,7 @@ func (t *task) timed(c *plan.Change, work func(ctx context.Context, c *plan.Chan
 	return t.fail(c, err)
 }
 
-// fail notes and tells the failure of a node.
+// fail records the failure of a node and emits its event.
 func (t *task) fail(c *plan.Change, err error) error {
 	e := *asError(err)
 	if e.NodeID == "" {
@@ -71,16 +71,17 @@ func (t *task) fail(c *plan.Change, err error) error {
 	return &e
 }
 
-// destroyedEarly reports whether the old half of a node went in phase 0 and does not come back:
-// nothing is undone, or an undo would meet what the create may have made (EX-26).
+// destroyedEarly reports whether the node's old half was destroyed in phase 0 and will not be
+// restored, because rollback is off or because the failed create may have left an object in its
+// place (EX-26).
 func (t *task) destroyedEarly(c *plan.Change) bool {
 	t.ledger.mu.Lock()
 	defer t.ledger.mu.Unlock()
 	return t.ledger.early[c.NodeID] != nil && (t.ledger.tried[c.NodeID] || t.plan.OnFailure != plan.OnFailureRollback)
 }
 
-// releaseSlot passes the slot on before the last write of a node, so that the next call need not wait
-// for the store. A node with a large row keeps it: not many of those may wait at once.
+// releaseSlot frees the slot before a node's last write, so that the next call does not wait for
+// the store. A node with a large row keeps its slot, which bounds the memory of waiting writes.
 func (t *task) releaseSlot(row *state.Row) {
 	if !isLarge(row.Properties) && !isLarge(row.Outputs) {
 		t.slot.Release()

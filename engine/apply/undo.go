@@ -10,28 +10,27 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// undo is one thing that a run did, and all that it takes to take it back (EX-25).
+// undo is a completed step of a run, with the data needed to reverse it (EX-25).
 type undo struct {
 	id    string
 	kind  undoKind
-	prior *state.Row // what was recorded before; nil for a create
-	made  *state.Row // what was made or changed, outputs in plaintext; nil where nothing was
-	node  *ir.Node   // that it was made from: its inputs may be large, and are resolved again
+	prior *state.Row // the row before the step; nil for a create
+	made  *state.Row // the row after a create or update, unsealed; otherwise nil
+	node  *ir.Node   // kept instead of the inputs, which may be large and are resolved again
 }
 
 type undoKind int
 
 const (
-	undoCreated       undoKind = iota // delete what was made, drop the row
+	undoCreated       undoKind = iota // delete the object and its row
 	undoUpdated                       // update to the old inputs, write the old row back
 	undoReplaced                      // delete the new half, create the old one again
 	undoReplacedFirst                 // delete the new half; the old one is still there
-	undoDestroyed                     // create the old half again, which went early
+	undoDestroyed                     // recreate the old half that phase 0 destroyed
 	undoRow                           // write the old row back
 )
 
-// undo takes one thing back. What is only read has nothing to take back but its row
-//
+// undo reverses one step. Undoing the update of a data source only restores its row.
 func (s *saga) undo(ctx context.Context, u undo) error {
 	proved, err := s.poison(u)
 	if err != nil {
@@ -63,8 +62,9 @@ func (s *saga) undo(ctx context.Context, u undo) error {
 	return s.journal.commit(state.Batch{PutRows: []*state.Row{u.prior}})
 }
 
-// undoCreate deletes what was made, by the outputs of its create (T-105). One that was not
-// deleted, and not because the call was cut short, is there and known.
+// undoCreate deletes a created object, using the outputs of its create (T-105). If the delete fails
+// without being cancelled, the object is known to exist, and its row is written back confirmed but
+// poisoned.
 func (s *saga) undoCreate(ctx context.Context, u undo, proved bool) error {
 	if err := s.deleteCreated(ctx, u, proved); err != nil {
 		if outcomeUnknown(ctx, err) {
@@ -77,7 +77,7 @@ func (s *saga) undoCreate(ctx context.Context, u undo, proved bool) error {
 	return s.journal.commit(state.Batch{DeleteRows: []string{u.id}})
 }
 
-// deleteCreated deletes what this run made.
+// deleteCreated deletes the object that this run created.
 func (s *saga) deleteCreated(ctx context.Context, u undo, proved bool) error {
 	if u.made.Kind == model.KindData {
 		return nil
@@ -88,8 +88,9 @@ func (s *saga) deleteCreated(ctx context.Context, u undo, proved bool) error {
 	return err
 }
 
-// appliedInputs are the inputs that something was made with: what they were made of is as it was,
-// since undos keep apart what they make anew. Those that do not resolve any more are absent.
+// appliedInputs resolves the inputs that the step was applied with, omitting those that no longer
+// resolve. The values are unchanged, because the rollback keeps the outputs of recreated nodes
+// separately.
 func (s *saga) appliedInputs(u undo) map[string]any {
 	values := s.resolver.valuesFor(u.node)
 	inputs, err := values.Concrete(u.node.Properties)
@@ -99,8 +100,8 @@ func (s *saga) appliedInputs(u undo) map[string]any {
 	return inputs
 }
 
-// undoUpdate updates to the old inputs, as the values before the run give them (T-107),
-// and writes the old row back as it was.
+// undoUpdate updates the resource to its old inputs, resolved with rollbackValues (T-107), and
+// restores the old row.
 func (s *saga) undoUpdate(ctx context.Context, u undo, proved bool) error {
 	inputs, err := s.rollbackValues().Concrete(u.prior.Properties)
 	if err != nil {
@@ -122,8 +123,8 @@ func (s *saga) undoUpdate(ctx context.Context, u undo, proved bool) error {
 	return s.journal.confirm(&row)
 }
 
-// rotated reports whether a recorded half holds a secret that is another one by now. What an
-// undo makes of it again has the new one, and is not as its row says.
+// rotated reports whether a secret of row has changed since the row was written. An undo then
+// applies the new value, so the resource does not match the row.
 func (s *saga) rotated(row *state.Row) bool {
 	if s.Secrets.Digests == nil || s.Secrets.Resolve == nil {
 		return false
@@ -144,8 +145,8 @@ func (s *saga) rotated(row *state.Row) bool {
 	return false
 }
 
-// undoReplace deletes the new half, recorded beside the row of the old one, and creates
-// the old one again.
+// undoReplace deletes the new half and recreates the old one. It first writes the old row ahead,
+// with the new half as its pending destroy.
 func (s *saga) undoReplace(ctx context.Context, u undo) error {
 	inputs, row, err := s.prepareRecreate(u)
 	if err != nil {
@@ -164,9 +165,8 @@ func (s *saga) undoReplace(ctx context.Context, u undo) error {
 	return withDeletedHint(s.recreate(ctx, u, row, inputs, notWrittenAhead), u.prior)
 }
 
-// undoDestroy creates an old half again that went in phase 0. Where the create of the new
-// half failed, that one may exist: its row stays (EX-26), and the old half stays away,
-// since one row cannot stand for both.
+// undoDestroy recreates an old half that phase 0 destroyed. It fails if the create of the new half
+// failed: that object may exist and keeps the row (EX-26), and one row cannot track both.
 func (s *saga) undoDestroy(ctx context.Context, u undo) error {
 	if row := s.journal.row(u.id); row != nil && s.ledger.tried[u.id] {
 		return model.Errorf(model.ProviderError, model.ClassUnknown,
@@ -182,8 +182,8 @@ func (s *saga) undoDestroy(ctx context.Context, u undo) error {
 	return withDeletedHint(s.recreate(ctx, u, row, inputs, writtenAhead), u.prior)
 }
 
-// prepareRecreate is the row of an old half that is about to be created again, and the inputs for
-// that, as what earlier undos created again gives them.
+// prepareRecreate returns the inputs and the write-ahead row for recreating an old half. The inputs
+// use the outputs of nodes that were recreated before it.
 func (s *saga) prepareRecreate(u undo) (inputs map[string]any, row *state.Row, err error) {
 	if inputs, err = s.rollbackValues().Concrete(u.prior.Properties); err != nil {
 		return nil, nil, err
@@ -194,8 +194,7 @@ func (s *saga) prepareRecreate(u undo) (inputs map[string]any, row *state.Row, e
 	return inputs, &ahead, nil
 }
 
-// recreate creates an old half again and confirms its row: what was recorded, with the
-// outputs of this create.
+// recreate creates an old half again and confirms its prior row with the new outputs.
 func (s *saga) recreate(ctx context.Context, u undo, row *state.Row, inputs map[string]any, proved bool) error {
 	if err := s.caller.create(ctx, row, inputs, nil, proved); err != nil {
 		return err
@@ -222,8 +221,7 @@ func (s *saga) recreate(ctx context.Context, u undo, row *state.Row, inputs map[
 	return nil
 }
 
-// rollbackValues are the values that undos resolve with: what was recorded when the run
-// started, as far as undos did not make it anew.
+// rollbackValues returns the values at the start of the run, overridden by the outputs of recreated nodes.
 func (s *saga) rollbackValues() resolve.Values {
 	values := s.resolver.before
 	values.Output = func(ref model.Reference) (any, bool) {

@@ -7,7 +7,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// ascii escapes what is beyond ASCII in a text that repr made.
+// ascii escapes the non-ASCII characters in the result of repr.
 func ascii(s string) string {
 	var b strings.Builder
 	for _, r := range s {

@@ -59,8 +59,8 @@ func (e *evaluation) interpolate(args []any) (any, error) {
 	return e.fill(pieces, template, args[1:])
 }
 
-// index takes one item of a list or text by position, from the end where it is
-// negative, or one value of a map by key (design.md LX-17).
+// index returns a map's value by key, or an item of a list or string by position. A negative
+// position counts from the end (design.md LX-17).
 func index(args []any) (any, error) {
 	if len(args) != 2 {
 		return nil, refused("index takes a value and a position or key, not %d arguments", len(args))

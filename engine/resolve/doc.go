@@ -1,8 +1,8 @@
 // Package resolve turns symbolic values into concrete ones: it looks up references, stack outputs
-// and secrets, and evaluates combinators. Plan and apply share it, so that both compute the same
-// values.
+// and secrets, and evaluates combinators (EX-5, EX-6). Plan and apply share it, so that both
+// compute the same values.
 //
-// It must not depend on a store, a provider or the language.
+// It must not know where outputs come from or what a value is used for.
 //
 // Files:
 //   - resolve.go: Values and the walk over a value

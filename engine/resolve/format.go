@@ -8,7 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/pytext"
 )
 
-// fill is the text of a template's pieces.
+// fill renders the pieces of a template with args.
 func (e *evaluation) fill(pieces []piece, template string, args []any) (string, error) {
 	var made text
 	for _, p := range pieces {
@@ -32,8 +32,7 @@ func (e *evaluation) fill(pieces []piece, template string, args []any) (string, 
 	return e.joined(made)
 }
 
-// format is one argument in the form that its field asks for: format(v, spec) of
-// Python, by the same code as the language's own.
+// format formats one argument like Python's format(v, spec), with the same code as the language.
 func (e *evaluation) format(v any, conversion byte, spec string) (string, error) {
 	if conversion == 'r' || conversion == 'a' {
 		if err := e.chargeText(sizeOf(v)); err != nil {
@@ -63,8 +62,8 @@ func (e *evaluation) format(v any, conversion byte, spec string) (string, error)
 	if err != nil {
 		return "", refused("format '%.40s' of %s: %s", spec, kind(v), err)
 	}
-	// What is padded is text that is made, beside the text that it becomes part of.
-	const huge = 1 << 40 // whose sum is still an int
+	// Charge the padding here, in addition to the string that it becomes part of.
+	const huge = 1 << 40 // clamps the terms so that their sum fits an int
 	if err := e.chargeText(int(min(max(f.Precision, 0), huge) + min(max(f.Width, 0), huge)*int64(len(f.Fill)))); err != nil {
 		return "", err
 	}
@@ -78,7 +77,7 @@ func (e *evaluation) format(v any, conversion byte, spec string) (string, error)
 	return made, nil
 }
 
-// typeName is Python's name of the type of what has a format; "" for anything else.
+// typeName returns the Python name of v's type, or "" if the type takes no format specification.
 func typeName(v any) string {
 	switch v.(type) {
 	case string:

@@ -7,53 +7,52 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Bounds of what is resolved, so that a config of a few kilobytes cannot fill the memory of
-// whoever applies it. Nothing is made before it is charged.
+// Size limits, which keep a small config from exhausting memory at apply time. Each allocation is
+// charged before it is made.
 const (
-	// MaxValue bounds what one value resolves to, and the inputs of one node together, in
-	// bytes of JSON, escapes not counted.
+	// MaxValue limits one resolved value, and all inputs of a node together, in bytes of JSON without escapes.
 	MaxValue = 1 << 20
-	// MaxText bounds all text that the combinators of one value may make on the way, texts
-	// that others are made of included.
+	// MaxText limits the total bytes of the strings that the combinators of one value build,
+	// including intermediate ones.
 	MaxText = 2 * MaxValue
 )
 
-// Values is where handles find their values. A nil function knows nothing.
+// Values supplies the values of handles. A nil function supplies none.
 type Values struct {
 	// Output is the output of a node.
 	Output func(model.Reference) (any, bool)
 	// StackOutput is a committed output by its key, "{stack}:{name}" (EX-7).
 	StackOutput func(key string) (any, bool)
-	// Secret is the value that a secret handle names. nil leaves handles as they are.
+	// Secret returns the value of a secret. If it is nil, secret handles stay unresolved.
 	Secret func(model.SecretRef) (string, error)
 }
 
-// Resolve replaces every reference and committed output in v and evaluates every
-// combinator, at any depth. A handle without a value and an operand that a combinator
-// cannot take are errors. What it puts in is not looked at again: an output that
-// happens to look like a handle is data. Without Values.Secret a secret handle stays as it
-// is, except that no combinator takes one. What would be larger than MaxValue is an error
-// that TooLarge knows. v is not changed; the result shares nothing with it.
+// Resolve returns a deep copy of v with all references and stack outputs replaced and all
+// combinators evaluated. Substituted values are not resolved again, so an output that looks like a
+// handle is data. If Values.Secret is nil, secret handles stay in place.
+//
+// It returns an error for a handle without a value, for an invalid operand (including an unresolved
+// secret) and for a result larger than MaxValue; see TooLarge.
 func (vs Values) Resolve(v any) (any, error) {
 	resolved, _, err := vs.Sized(v)
 	return resolved, err
 }
 
-// Sized is Resolve, and the size of the result in bytes of JSON, escapes not counted.
+// Sized is like Resolve, and also returns the size of the result in bytes of JSON without escapes.
 func (vs Values) Sized(v any) (resolved any, size int, err error) {
 	return vs.resolveLimited(v, MaxValue)
 }
 
-// resolveLimited resolves a value that may have room bytes, and says how many it has.
+// resolveLimited resolves v to at most room bytes, and returns the size.
 func (vs Values) resolveLimited(v any, room int) (resolved any, size int, err error) {
 	e := evaluation{values: vs, resultBudget: room, textBudget: MaxText}
 	resolved, err = e.value(v)
 	return resolved, room - e.resultBudget, err
 }
 
-// Concrete resolves the inputs of a provider call: nothing in them may be a handle
-// afterwards, nor look like one (EX-8). The error names the first field, in order, that
-// has no value, or with which they are larger than MaxValue together.
+// Concrete resolves the inputs of a provider call. The result must not contain a handle or anything
+// that looks like one (EX-8). The error names the first field, in sorted order, that does not
+// resolve or takes the total above MaxValue.
 func (vs Values) Concrete(properties map[string]any) (map[string]any, error) {
 	out, room := make(map[string]any, len(properties)), MaxValue
 	for _, field := range sortedKeys(properties) {
@@ -67,9 +66,9 @@ func (vs Values) Concrete(properties map[string]any) (map[string]any, error) {
 	return out, nil
 }
 
-// Lenient resolves what can be resolved and leaves out the fields that cannot, and those
-// with which the others, in order, would be larger than MaxValue: the view of a recorded
-// node whose upstreams may be gone (EX-17), and which an older release may have recorded.
+// Lenient is like Concrete, but omits the fields that do not resolve or would take the total above
+// MaxValue. It is for recorded nodes, whose upstreams may be gone (EX-17) and which an older
+// release may have written.
 func (vs Values) Lenient(properties map[string]any) map[string]any {
 	out, room := make(map[string]any, len(properties)), MaxValue
 	for _, field := range sortedKeys(properties) {
@@ -94,7 +93,7 @@ func (vs Values) concrete(property any, room int) (v any, size int, err error) {
 	return v, size, nil
 }
 
-// Outputs is a Values.Output over outputs by node id.
+// Outputs returns a Values.Output over outputs by node id.
 func Outputs(byNode map[string]map[string]any) func(model.Reference) (any, bool) {
 	return func(ref model.Reference) (any, bool) {
 		v, ok := byNode[ref.NodeID][ref.Output]
@@ -152,8 +151,8 @@ func (e *evaluation) value(v any) (any, error) {
 	return v, e.chargeResult(sizeOf(v))
 }
 
-// handle is what a handle stands for, which belongs to whoever made it; false for what is
-// none.
+// handle resolves v if it is a handle, and returns false otherwise. The result is not a copy and
+// must not be modified.
 func (e *evaluation) handle(v any) (found any, handle bool, err error) {
 	if ref, ok := model.AsReference(v); ok {
 		found, err = e.reference(ref)
@@ -177,8 +176,8 @@ func (e *evaluation) handle(v any) (found any, handle bool, err error) {
 	return nil, false, nil
 }
 
-// operand resolves what a combinator takes. Nothing of it is part of the result by itself,
-// so that a handle is not copied and only texts that are made count.
+// operand resolves an argument of a combinator. Arguments are not part of the result, so looked-up
+// values are not copied and only newly built strings are charged.
 func (e *evaluation) operand(v any) (any, error) {
 	if found, handle, err := e.handle(v); handle {
 		return found, err
@@ -260,7 +259,7 @@ func (e *evaluation) transform(t model.Transform) (any, error) {
 	return nil, refused("combinator '%s' does not exist", t.Op)
 }
 
-// Reserved names the first handle or sealed value in v, at any depth; "" without one.
+// Reserved returns the marker key of the first handle or sealed value in v, at any depth, or "".
 func Reserved(v any) string {
 	marker := ""
 	model.Walk(v, func(v model.Value) bool {
@@ -306,7 +305,7 @@ func secretRefused(secret model.SecretRef) error {
 		"secret '%s' has no value here: no secret provider is configured", secret.Name)
 }
 
-// refused is an error that only the config's author can mend.
+// refused returns an error of class user, for a mistake in the config.
 func refused(format string, args ...any) error {
 	return model.Errorf(model.ProviderError, model.ClassUser, "%s", fmt.Sprintf(format, args...))
 }

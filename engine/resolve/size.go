@@ -10,12 +10,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// tooLargeError is the cause of an error about something that would be larger than it may.
+// tooLargeError is the cause of an error about an exceeded size limit.
 type tooLargeError struct{ what string }
 
 func (e tooLargeError) Error() string { return e.what }
 
-// TooLarge reports whether something did not resolve because of its size.
+// TooLarge reports whether err was caused by a size limit.
 func TooLarge(err error) bool {
 	_, ok := errors.AsType[tooLargeError](err)
 	return ok
@@ -25,7 +25,7 @@ func oversize(format string, args ...any) error {
 	return model.Errorf(model.ProviderError, model.ClassUser, "%w", tooLargeError{fmt.Sprintf(format, args...)})
 }
 
-// chargeResult takes n bytes of the result off what it may still have.
+// chargeResult deducts n bytes from the budget for the result.
 func (e *evaluation) chargeResult(n int) error {
 	if n > e.resultBudget {
 		return oversize("it is larger than the %d bytes that a value, and the inputs of a resource together, may have: at least %d; "+
@@ -35,8 +35,7 @@ func (e *evaluation) chargeResult(n int) error {
 	return nil
 }
 
-// chargeText takes n bytes off the text that may still be made. No text may be larger than the
-// whole result.
+// chargeText deducts n bytes from the budget for built strings. No single string may exceed MaxValue.
 func (e *evaluation) chargeText(n int) error {
 	switch {
 	case n > MaxValue:
@@ -49,7 +48,7 @@ func (e *evaluation) chargeText(n int) error {
 	return nil
 }
 
-// text is a text in the making: nothing is joined before all of it was charged.
+// text collects the parts of a string, which are joined only after their total size is charged.
 type text struct {
 	parts []string
 	size  int
@@ -57,7 +56,7 @@ type text struct {
 
 func (t *text) add(part string) {
 	t.size += len(part)
-	if t.size <= MaxValue { // else it is never joined, and its size is all that is told
+	if t.size <= MaxValue { // otherwise only the size is needed, for the error
 		t.parts = append(t.parts, part)
 	}
 }
@@ -77,7 +76,7 @@ func (e *evaluation) joined(t text) (string, error) {
 	return b.String(), nil
 }
 
-// textOf is Python's text of an operand. That of a list or a map is written only if it fits.
+// textOf returns Python's str(v). A value that is not a string is charged before it is formatted.
 func (e *evaluation) textOf(v any) (string, error) {
 	if s, ok := v.(string); ok {
 		return s, nil
@@ -88,8 +87,8 @@ func (e *evaluation) textOf(v any) (string, error) {
 	return model.Text(v), nil
 }
 
-// Fits is the error of the first field, in order, that would be too large, or with which
-// the fields are too large together, as far as their values are known.
+// Fits returns an error for the first field, in sorted order, that is too large or takes the total
+// above MaxValue. Fields with unknown values are skipped.
 func (vs Values) Fits(properties map[string]any) error {
 	room := MaxValue
 	for _, field := range sortedKeys(properties) {
@@ -102,7 +101,7 @@ func (vs Values) Fits(properties map[string]any) error {
 	return nil
 }
 
-// sizeWithin is the size that a value resolves to; 0 of one that is not known.
+// sizeWithin returns the resolved size of v, or 0 and an error if v does not resolve.
 func (vs Values) sizeWithin(v any, room int) (int, error) {
 	if symbolic(v) {
 		_, size, err := vs.resolveLimited(v, room)
@@ -134,7 +133,7 @@ func symbolic(v any) bool {
 	return false
 }
 
-// sizeOf is the size of a value in bytes of JSON, escapes not counted.
+// sizeOf returns the size of a value in bytes of JSON, escapes not counted.
 func sizeOf(v any) int {
 	switch v := v.(type) {
 	case string:
@@ -161,10 +160,10 @@ func sizeOf(v any) int {
 	return len("null")
 }
 
-// listSize is the size of a list without its items.
+// listSize returns the size of a list without its items.
 func listSize(items int) int { return 2 + max(items-1, 0) }
 
-// keysSize is the size of a map without its values.
+// keysSize returns the size of a map without its values.
 func keysSize(m map[string]any) int {
 	n := listSize(len(m))
 	for key := range m {

@@ -13,8 +13,8 @@ type piece struct {
 	spec       []piece
 }
 
-// parseTemplate takes a template apart by Python's rules, as far as interpolate
-// allows them (lang.md 12). What is wrong with a template was refused at evaluation.
+// parseTemplate parses the subset of Python's format strings that interpolate allows (lang.md 12).
+// Invalid templates are normally rejected earlier, at evaluation.
 func parseTemplate(template string) ([]piece, error) {
 	p := templateParser{template: template, rest: template}
 	return p.text(0)
@@ -63,7 +63,7 @@ func (p *templateParser) text(depth int) ([]piece, error) {
 
 func literal(text string) piece { return piece{literal: text, argument: -1} }
 
-// field reads what follows an opening brace, its partner included.
+// field parses a field, from after its opening brace through its closing brace.
 func (p *templateParser) field(depth int) (piece, error) {
 	if depth > 1 {
 		return piece{}, refused("template '%.60s' nests a field in the format of a field that is nested already", p.template)
@@ -94,7 +94,7 @@ func (p *templateParser) field(depth int) (piece, error) {
 	return f, nil
 }
 
-// number is the argument that a field names; no name means the next one.
+// number returns the index of the argument that a field names. An empty name means the next argument.
 func (p *templateParser) number(name string) (int, error) {
 	n := p.automatic
 	if name == "" {
