@@ -50,7 +50,7 @@ const (
 // What a reconcile begins with, and what a run waits for outputs to have room.
 const (
 	firstMemory  = 32 << 20 // of the first try of an evaluation
-	outputsChunk = 8 << 20
+	outputsChunk = 256 << 10
 	outputsWait  = 10 * time.Second
 	firstWait    = 100 * time.Millisecond // of a worker
 	silentWait   = 3 * time.Second        // a wait that is longer is told
@@ -133,7 +133,7 @@ func owner(key types.NamespacedName) membudget.Owner {
 func (r *Reconciler) reserveMemory(ctx context.Context, sc *scope) error {
 	key := sc.key()
 	known := r.memoryPool.estimate(key)
-	first := max(known.total, 2*min(max(known.memory, firstMemory), r.evaluationLimit()))
+	first := r.initialClaim(known)
 	wait := firstWait
 	if !known.since.IsZero() {
 		wait = 0
@@ -147,6 +147,11 @@ func (r *Reconciler) reserveMemory(ctx context.Context, sc *scope) error {
 	r.memoryPool.updateEstimate(key, func(n *memoryEstimate) { n.total, n.since = 0, time.Time{} })
 	sc.memory = &reservation{key: key, pool: r.memoryPool, held: held, floor: known.total, parts: map[purpose]int64{}}
 	return nil
+}
+
+// initialClaim is how many bytes a reconcile reserves before it starts.
+func (r *Reconciler) initialClaim(known memoryEstimate) int64 {
+	return max(known.total, 2*min(max(known.memory, firstMemory), r.evaluationLimit()))
 }
 
 // refusal is what not getting so much memory means.

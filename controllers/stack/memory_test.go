@@ -2,15 +2,19 @@ package stack
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/onsi/gomega"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/membudget"
+	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
 // withMemory is an operator with so many MiB for all Stacks.
@@ -95,4 +99,34 @@ func TestPurgeWhileAStackWaitsForMemory(t *testing.T) {
 	before := total(o.metrics.Reconciles)
 	l.eventually(func(g gomega.Gomega) { g.Expect(total(o.metrics.Reconciles)).To(gomega.BeNumerically(">", before+2)) })
 	l.toldOnce(s, v1alpha1.EventOrphans)
+}
+
+// Long runs keep their memory, so one namespace must not start all that would fit.
+func TestNamespaceCannotTakeAllMemory(t *testing.T) {
+	t.Parallel()
+	l := newLand(t)
+	other := *l
+	other.namespace = l.newNamespace("other-")
+	slow := &hourProvider{clock: clocktesting.NewFakeClock(noon)}
+	l.operate(withMemory(67), func(s *settings) { // 3 MiB more than a reconcile starts with
+		s.beside = []string{other.namespace}
+		s.provider = func(p providertest.Provider) providertest.Provider { slow.Provider = p; return slow }
+		s.locks = func(l *Locks) { l.TTL = time.Minute }
+	})
+	t.Cleanup(func() { slow.clock.Step(time.Hour) })
+	const config = `from atlantide.core import Stack
+from atlantide.providers.local import Null
+with Stack(%q, region="eu-north-1"):
+    Null("slow")
+    for i in range(300):
+        Null(f"n{i}")
+`
+	first := l.create(l.stackOf("first", fmt.Sprintf(config, "first")))
+	l.running(slow, 1)
+	second := l.create(l.stackOf("second", fmt.Sprintf(config, "second")))
+	l.waitsFor(second, v1alpha1.WaitRunSlot, v1alpha1.ReasonProgressing)
+	other.editToReady("neighbour")
+	slow.clock.Step(time.Hour)
+	l.applied(first)
+	l.applied(second)
 }

@@ -148,10 +148,12 @@ func New(r Reconciler) *Reconciler {
 		New:    func() *v1alpha1.Stack { return &v1alpha1.Stack{} },
 		Status: func(s *v1alpha1.Stack) *v1alpha1.StackStatus { return &s.Status },
 	}
-	r.runner, r.requests = runner.New[*run](cmp.Or(r.RunSlots, DefaultRunSlots)), r.requestTable()
+	r.requests = r.requestTable()
 	r.cache, r.compilations = &reconcileCache{}, newCompileCache(compileCacheBytes)
 	r.evaluations = fairqueue.NewGate(max(2, runtime.GOMAXPROCS(0)))
 	r.memoryPool = newMemoryPool(r.MemoryTotal, r.compilations, r.Now)
+	// Runs share the budget less what a reconcile starts with, so that planning can go on beside them.
+	r.runner = runner.New[*run](cmp.Or(r.RunSlots, DefaultRunSlots), r.memoryPool.budget.Total()-r.initialClaim(memoryEstimate{}))
 	if r.Metrics != nil {
 		r.Metrics.Memory.pool.Store(r.memoryPool)
 	}
@@ -163,7 +165,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (ctrl
 	key := req.NamespacedName
 	var o outcome
 	defer func() {
-		if o.requeue != retry.Slot && o.requeue != retry.Memory {
+		switch {
+		case o.waitsFor.Kind == v1alpha1.WaitMemory: // for longer than silentWait
+			r.runner.Pause(key)
+		case o.requeue != retry.Slot && o.requeue != retry.Memory:
 			r.runner.Leave(key)
 		}
 	}()

@@ -27,7 +27,7 @@ const DefaultRunSlots = 16
 // comes it is planned and judged again, so nothing runs that was changed or withdrawn meanwhile.
 func (r *Reconciler) schedule(ctx context.Context, n *run, execute func(context.Context) outcome) outcome {
 	sc := n.scope
-	if r.runner.Reserve(ctx, sc.key()) {
+	if r.runner.Reserve(ctx, sc.key(), sc.memory.held.Size()) {
 		n.execute = execute
 		return outcome{run: n}
 	}

@@ -26,7 +26,7 @@ type Runner[J any] struct {
 	mu    sync.Mutex
 	slots slots
 	jobs  map[types.NamespacedName]*job[J]
-	// changed is closed and replaced whenever a slot is released.
+	// changed is closed and replaced whenever the slots may have changed.
 	changed chan struct{}
 	// lifetime and queue are the controller's, and nil before Start.
 	lifetime context.Context
@@ -42,10 +42,10 @@ type job[J any] struct {
 // Work is the rest of a reconcile. Its result and error requeue the object as a reconcile's do.
 type Work func(context.Context) (reconcile.Result, error)
 
-// New makes a Runner with so many slots.
-func New[J any](size int) *Runner[J] {
+// New makes a Runner with size slots, whose jobs share the given bytes of memory.
+func New[J any](size int, bytes int64) *Runner[J] {
 	return &Runner[J]{
-		slots: slots{free: size, tenants: map[string]*tenant{}},
+		slots: slots{free: size, freeBytes: bytes, tenants: map[string]*tenant{}},
 		jobs:  map[types.NamespacedName]*job[J]{}, changed: make(chan struct{}),
 	}
 }
@@ -69,19 +69,45 @@ func (*Runner[J]) String() string { return "runner" }
 // While jobs are short, waiting is cheaper than preparing each of them twice.
 const turnover = time.Second
 
-// Reserve reports whether an object has a slot. If not, it keeps its place in line and is queued
-// when a slot is set aside for it. Place and slot are held until Go or Leave.
-func (r *Runner[J]) Reserve(ctx context.Context, key types.NamespacedName) bool {
+// Reserve reports whether an object has a slot for a job that holds the given bytes. If not, it
+// keeps its place in line and is queued when a slot is set aside for it.
+// Place and slot are held until Go or Leave.
+func (r *Runner[J]) Reserve(ctx context.Context, key types.NamespacedName, bytes int64) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	t, place := r.slots.join(key)
-	place.absent = false
+	if bytes > place.bytes && r.jobs[key] == nil {
+		r.slots.revoke(t, place) // the slot was set aside for a smaller job
+	}
+	r.slots.resize(t, place, bytes)
+	place.absent, place.paused = false, false
 	r.admit()
 	ctx, cancel := context.WithDeadline(ctx, t.admitted.Add(turnover))
 	defer cancel()
 	r.await(ctx, func() bool { return place.granted })
 	place.absent = true
 	return place.granted
+}
+
+// Resize records how many bytes a running job holds now.
+func (r *Runner[J]) Resize(key types.NamespacedName, bytes int64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if t, place := r.slots.find(key); place != nil {
+		r.slots.resize(t, place, bytes)
+	}
+}
+
+// Pause offers an object's unused slot to other namespaces. The object keeps its place in line,
+// but gets no slot until it calls Reserve again.
+func (r *Runner[J]) Pause(key types.NamespacedName) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if t, place := r.slots.find(key); place != nil && r.jobs[key] == nil {
+		r.slots.revoke(t, place)
+		place.paused = true
+		r.admit()
+	}
 }
 
 // Leave gives up the place or the unused slot of an object, if it has one.
@@ -188,8 +214,6 @@ func (r *Runner[J]) await(ctx context.Context, done func() bool) {
 func (r *Runner[J]) release(key types.NamespacedName) {
 	if r.slots.leave(key) {
 		r.admit()
-		close(r.changed)
-		r.changed = make(chan struct{})
 	}
 }
 
@@ -199,4 +223,6 @@ func (r *Runner[J]) admit() {
 			r.queue.Add(reconcile.Request{NamespacedName: p.key})
 		}
 	}
+	close(r.changed)
+	r.changed = make(chan struct{})
 }

@@ -17,7 +17,7 @@ import (
 
 func started(ctx context.Context, t *testing.T, size int) (*Runner[string], *fairqueue.Queue[reconcile.Request]) {
 	t.Helper()
-	r := New[string](size)
+	r := New[string](size, 100)
 	queue := fairqueue.New(fairqueue.Options[reconcile.Request]{Workers: 8, Tenant: func(r reconcile.Request) string { return r.Namespace }})
 	t.Cleanup(queue.ShutDown)
 	if err := r.Start(ctx, queue); err != nil {
@@ -36,7 +36,7 @@ func TestNamespacesShareSlots(t *testing.T) {
 		for n, want := range []int{8, 4, 2, 1, 1, 0} {
 			got, began := 0, time.Now()
 			for i := range 300 {
-				if r.Reserve(t.Context(), keyOf(strconv.Itoa(n), i)) {
+				if r.Reserve(t.Context(), keyOf(strconv.Itoa(n), i), 0) {
 					got++
 				}
 			}
@@ -49,8 +49,52 @@ func TestNamespacesShareSlots(t *testing.T) {
 		if woken, _ := queue.Get(); woken.NamespacedName != keyOf("5", 1) || queue.Len() != 0 {
 			t.Errorf("%s and %d more were woken, want the first of the namespace without a slot", woken, queue.Len())
 		}
-		if r.Reserve(t.Context(), keyOf("6", 0)) || !r.Reserve(t.Context(), keyOf("5", 1)) {
+		if r.Reserve(t.Context(), keyOf("6", 0), 0) || !r.Reserve(t.Context(), keyOf("5", 1), 0) {
 			t.Error("the slot was not kept for the object that was woken")
+		}
+	})
+}
+
+func TestNamespacesShareMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, queue := started(t.Context(), t, 16) // and 100 bytes
+		reserve := func(reason string, key types.NamespacedName, bytes int64, want bool) {
+			t.Helper()
+			if got := r.Reserve(t.Context(), key, bytes); got != want {
+				t.Fatalf("%s: granted = %v", reason, got)
+			}
+		}
+		reserve("a first job", keyOf("a", 0), 25, true)
+		reserve("up to half", keyOf("a", 1), 25, true)
+		reserve("more than half", keyOf("a", 2), 1, false)
+		reserve("a first job may have any size", keyOf("b", 0), 200, true)
+		r.Leave(keyOf("b", 0))
+		r.Leave(keyOf("a", 1))
+		if woken, _ := queue.Get(); woken.NamespacedName != keyOf("a", 2) {
+			t.Errorf("%s was woken", woken)
+		}
+		reserve("a job that grew while it waited is judged again", keyOf("a", 2), 26, false)
+		reserve("a small job does not overtake it", keyOf("a", 3), 1, false)
+		r.Leave(keyOf("a", 2))
+		if woken, _ := queue.Get(); woken.NamespacedName != keyOf("a", 3) {
+			t.Errorf("%s was woken", woken)
+		}
+		r.Resize(keyOf("a", 0), 49)
+		reserve("the growth of a running job counts", keyOf("a", 4), 1, false)
+	})
+}
+
+func TestPausedObjectKeepsItsPlaceButNoSlot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, _ := started(t.Context(), t, 1)
+		r.Reserve(t.Context(), keyOf("a", 0), 0)
+		r.Pause(keyOf("a", 0))
+		if r.Reserve(t.Context(), keyOf("a", 1), 0) || !r.Reserve(t.Context(), keyOf("b", 0), 0) {
+			t.Error("the slot did not go to the other namespace")
+		}
+		r.Leave(keyOf("b", 0))
+		if !r.Reserve(t.Context(), keyOf("a", 0), 0) {
+			t.Error("the object lost its place")
 		}
 	})
 }
@@ -58,9 +102,9 @@ func TestNamespacesShareSlots(t *testing.T) {
 func TestShortJobIsWaitedFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, queue := started(t.Context(), t, 1)
-		r.Reserve(t.Context(), keyOf("a", 0))
+		r.Reserve(t.Context(), keyOf("a", 0), 0)
 		time.AfterFunc(turnover/2, func() { r.Leave(keyOf("a", 0)) })
-		if !r.Reserve(t.Context(), keyOf("a", 1)) || queue.Len() != 0 {
+		if !r.Reserve(t.Context(), keyOf("a", 1), 0) || queue.Len() != 0 {
 			t.Error("the object has to be reconciled twice")
 		}
 	})
@@ -81,7 +125,7 @@ func TestEndOfAJobQueuesItsObject(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r, queue := started(t.Context(), t, 1)
 			key, finish, began := keyOf("a", 0), make(chan struct{}), time.Now()
-			r.Reserve(t.Context(), key)
+			r.Reserve(t.Context(), key, 0)
 			r.Go(logr.Discard(), key, "job", func(context.Context) (reconcile.Result, error) {
 				<-finish
 				return reconcile.Result{RequeueAfter: time.Hour}, c.end()
@@ -91,7 +135,7 @@ func TestEndOfAJobQueuesItsObject(t *testing.T) {
 			}
 			close(finish)
 			queue.Get()
-			if after := time.Since(began); after != c.after || r.Active(key) != "" || !r.Reserve(t.Context(), keyOf("b", 0)) {
+			if after := time.Since(began); after != c.after || r.Active(key) != "" || !r.Reserve(t.Context(), keyOf("b", 0), 0) {
 				t.Errorf("%s: queued after %s, or its slot is not free", c.reason, after)
 			}
 		})
@@ -104,7 +148,7 @@ func TestDrain(t *testing.T) {
 		r, _ := started(ctx, t, 1)
 		key := keyOf("a", 0)
 		work := func(ctx context.Context) (reconcile.Result, error) { <-ctx.Done(); return reconcile.Result{}, nil }
-		r.Reserve(ctx, key)
+		r.Reserve(ctx, key, 0)
 		r.Go(logr.Discard(), key, "job", work)
 		brief, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
