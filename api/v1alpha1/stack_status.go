@@ -77,6 +77,11 @@ type StackStatus struct {
 	// +optional
 	Run *StackProgress `json:"run,omitempty"`
 
+	// Cancelled is true after a run was cancelled. No run starts until the Stack or its source
+	// changes, a reconcile is requested, or a plan is approved.
+	// +optional
+	Cancelled bool `json:"cancelled,omitempty"`
+
 	// History lists the runs that have ended, the latest first, up to spec.history.limit.
 	// +optional
 	// +listType=atomic

@@ -107,8 +107,8 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 	if !v.mayRun() {
 		return r.wait(ctx, sc, pl, record, v)
 	}
-	if v != verdictApproved && sc.staysCancelled() {
-		return outcome{label: labelStalled, keepConditions: true, concluded: concludedStalled}
+	if v != verdictApproved && staysCancelled(&sc.was, sc.stack.Generation, sc.found) {
+		return stillCancelled(&sc.was)
 	}
 	if err := r.publishViewBeforeRun(ctx, sc, pl, record, v); err != nil {
 		return errorOutcome(err, stageDestroy)

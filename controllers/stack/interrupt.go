@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
@@ -146,15 +148,28 @@ func (r *Reconciler) finishCancellation(ctx context.Context, sc *scope) outcome 
 	return o
 }
 
-// staysCancelled reports whether what was cancelled is all that there is to do still: an
-// operator that started since does not begin it again. A destroy is made from no artifact;
-// that a Stack is deleted makes a generation of its own.
-func (sc *scope) staysCancelled() bool {
-	was := &sc.was
-	if readyReason(was) != v1alpha1.ReasonCancelled || was.ObservedGeneration != sc.stack.Generation || was.LastHandledReconcileAt != sc.found.request {
-		return false
+// staysCancelled reports whether a run was cancelled and nothing has asked for another since.
+// Deleting a Stack does ask: it increments the generation.
+func staysCancelled(was *v1alpha1.StackStatus, generation int64, f findings) bool {
+	requested := f.request != "" && f.request != was.LastHandledReconcileAt
+	edited := was.ObservedGeneration != generation || f.artifact != nil && !ptr.Equal(f.artifact, was.Artifact)
+	return (was.Cancelled || showsCancelled(was)) && !requested && !edited && !f.scheduled
+}
+
+// showsCancelled reports whether the conditions say that a run was cancelled. Any later failure
+// overwrites them, which is why status.cancelled exists.
+func showsCancelled(status *v1alpha1.StackStatus) bool {
+	stalled := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionStalled)
+	return stalled != nil && stalled.Reason == v1alpha1.ReasonCancelled && stalled.ObservedGeneration == status.ObservedGeneration
+}
+
+// stillCancelled is the outcome of a plan that a cancellation holds back. It restores the
+// conditions if they were overwritten.
+func stillCancelled(status *v1alpha1.StackStatus) outcome {
+	if showsCancelled(status) {
+		return outcome{label: labelStalled, keepConditions: true, concluded: concludedStalled}
 	}
-	return !sc.stack.DeletionTimestamp.IsZero() || was.Artifact != nil && sc.found.artifact != nil && *was.Artifact == *sc.found.artifact
+	return cancellation("the run is not started again")
 }
 
 // tooLong is the outcome of a run that was interrupted because its time was over.

@@ -30,6 +30,7 @@ type findings struct {
 	approval    *handledApproval
 	idle        bool // nothing is pending, so a pending plan is superseded
 	noPlan      bool // the configuration could not be planned, so no plan is shown
+	scheduled   bool // the plan may run, and has a run slot or waits for one
 	unlocked    bool // the run that status shows the lock of has ended
 	suspended   bool // nothing was planned, because of spec.suspend
 }
@@ -53,6 +54,7 @@ type handledApproval struct {
 // pure, so that a write that met a conflict can be made again from the newer status.
 func nextStatus(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outcome, now time.Time) v1alpha1.StackStatus {
 	next := *was.DeepCopy()
+	next.Cancelled = o.reason == v1alpha1.ReasonCancelled || o.ready != metav1.ConditionTrue && staysCancelled(&was, stack.Generation, f)
 	if f.request != "" {
 		next.LastHandledReconcileAt = f.request
 	}

@@ -263,8 +263,8 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 		return r.wait(ctx, sc, pl, record, v)
 	}
 	// What was cancelled is not begun again by itself.
-	if v != verdictApproved && sc.staysCancelled() {
-		return outcome{label: labelStalled, keepConditions: true, concluded: concludedStalled}
+	if v != verdictApproved && staysCancelled(&sc.was, sc.stack.Generation, sc.found) {
+		return stillCancelled(&sc.was)
 	}
 	if err := r.publishViewBeforeRun(ctx, sc, pl, record, v); err != nil {
 		return errorOutcome(err, stagePlan)

@@ -96,7 +96,7 @@ func (r *Reconciler) newRun(sc *scope, pl *planned, record *state.PlanRecord, v 
 	if v.approved() {
 		decision = v1alpha1.PlanApproved
 	}
-	sc.found.plan = planStatus(record, decision)
+	sc.found.plan, sc.found.scheduled = planStatus(record, decision), true
 	n.log = &runlog.Log{Store: r.Store, Partition: sc.partition(), Scrub: sc.session.Scrub}
 	n.lock = &runLock{
 		inner: r.Leases.For(sc.key(), sc.partition()),

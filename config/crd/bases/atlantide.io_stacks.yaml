@@ -580,6 +580,11 @@ spec:
                 - revision
                 - short
                 type: object
+              cancelled:
+                description: |-
+                  Cancelled is true after a run was cancelled. No run starts until the Stack or its source
+                  changes, a reconcile is requested, or a plan is approved.
+                type: boolean
               conditions:
                 description: |-
                   Conditions follow kstatus: Ready; Reconciling, Stalled, ApprovalRequired,
