@@ -81,6 +81,7 @@ func (r *Reconciler) delayAfter(sc *scope, o outcome) time.Duration {
 // forget ends what is remembered of a Stack that is gone.
 func (r *Reconciler) forget(key types.NamespacedName) {
 	r.cache.drop(key)
+	r.runner.Forget(key)
 	r.Views.Forget(key)
 	r.status.Forget(key)
 	r.compilations.drop(key)

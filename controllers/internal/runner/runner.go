@@ -23,9 +23,10 @@ import (
 // Runner runs jobs, each described by a J. It is an event source of its controller, and safe
 // for concurrent use.
 type Runner[J any] struct {
-	mu    sync.Mutex
-	slots slots
-	jobs  map[types.NamespacedName]*job[J]
+	mu      sync.Mutex
+	slots   slots
+	jobs    map[types.NamespacedName]*job[J]
+	backoff workqueue.TypedRateLimiter[types.NamespacedName]
 	// changed is closed and replaced whenever the slots may have changed.
 	changed chan struct{}
 	// lifetime and queue are the controller's, and nil before Start.
@@ -47,6 +48,7 @@ func New[J any](size int, bytes int64) *Runner[J] {
 	return &Runner[J]{
 		slots: slots{free: size, freeBytes: bytes, tenants: map[string]*tenant{}},
 		jobs:  map[types.NamespacedName]*job[J]{}, changed: make(chan struct{}),
+		backoff: workqueue.NewTypedItemExponentialFailureRateLimiter[types.NamespacedName](errorDelay, maxErrorDelay),
 	}
 }
 
@@ -149,16 +151,24 @@ func recovering(ctx context.Context, work Work) (result reconcile.Result, err er
 	return work(ctx)
 }
 
-// errorDelay is the time until an object is reconciled again after its job returned an error.
-// The queue's rate limiter cannot pace that: the reconcile that starts a job resets it.
-const errorDelay = time.Second
+// Bounds of the exponential backoff after a job returned an error. The queue's rate limiter
+// cannot pace that: the reconcile that starts a job resets it.
+const (
+	errorDelay    = time.Second
+	maxErrorDelay = 5 * time.Minute
+)
+
+// Forget drops the backoff of an object that is gone.
+func (r *Runner[J]) Forget(key types.NamespacedName) { r.backoff.Forget(key) }
 
 func (r *Runner[J]) end(key types.NamespacedName, result reconcile.Result, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	request := reconcile.Request{NamespacedName: key}
 	if err != nil {
-		result.RequeueAfter = errorDelay
+		result.RequeueAfter = r.backoff.When(key)
+	} else {
+		r.backoff.Forget(key)
 	}
 	if r.jobs[key].revisit {
 		r.queue.Add(request)

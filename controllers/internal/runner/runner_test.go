@@ -142,6 +142,28 @@ func TestEndOfAJobQueuesItsObject(t *testing.T) {
 	}
 }
 
+func TestErrorsBackOffUntilAJobSucceeds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, queue := started(t.Context(), t, 1)
+		key, failed := keyOf("a", 0), errors.New("no")
+		for i, c := range []struct {
+			err   error
+			after time.Duration
+		}{{failed, errorDelay}, {failed, 2 * errorDelay}, {nil, time.Hour}, {failed, errorDelay}} {
+			began := time.Now()
+			r.Reserve(t.Context(), key, 0)
+			r.Go(logr.Discard(), key, "job", func(context.Context) (reconcile.Result, error) {
+				return reconcile.Result{RequeueAfter: time.Hour}, c.err
+			})
+			request, _ := queue.Get()
+			queue.Done(request)
+			if after := time.Since(began); after != c.after {
+				t.Errorf("job %d: queued after %s, want %s", i, after, c.after)
+			}
+		}
+	})
+}
+
 func TestDrain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
