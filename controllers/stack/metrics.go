@@ -1,9 +1,12 @@
 package stack
 
 import (
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/runner"
 )
 
 // Metrics are the counters of the operator's work. A steady Stack moves none of them
@@ -18,6 +21,7 @@ type Metrics struct {
 	Purged        prometheus.Counter     // partitions that were forgotten
 	Queue         *queueMetrics
 	Memory        *memoryMetrics
+	Slots         *slotMetrics
 	Stacks        *stackGauges
 }
 
@@ -38,13 +42,45 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 		Purged:   prometheus.NewCounter(counter("purged_partitions_total", "Orphaned partitions that were purged.")),
 		Queue:    newQueueMetrics(),
 		Memory:   newMemoryMetrics(),
+		Slots:    newSlotMetrics(),
 		Stacks:   newStackGauges(time.Now),
 	}
-	registry.MustRegister(m.Compiles, m.ProviderCalls, m.StateQueries, m.StateWrites, m.Reconciles, m.Orphaned, m.Purged, m.Queue, m.Memory, m.Stacks)
+	registry.MustRegister(m.Compiles, m.ProviderCalls, m.StateQueries, m.StateWrites, m.Reconciles, m.Orphaned, m.Purged, m.Queue, m.Memory, m.Slots, m.Stacks)
 	return m
 }
 
 // CountProviderCall counts one call.
 func (m *Metrics) CountProviderCall(provider, op string) {
 	m.ProviderCalls.WithLabelValues(provider, op).Inc()
+}
+
+// slotMetrics reports the use of run slots.
+type slotMetrics struct {
+	runner         atomic.Pointer[runner.Runner[*run]] // nil until there is a reconciler
+	slots, waiting *prometheus.Desc
+}
+
+func newSlotMetrics() *slotMetrics {
+	return &slotMetrics{
+		slots:   prometheus.NewDesc("atlantide_run_slots", "Run slots by state: taken or free.", []string{"state"}, nil),
+		waiting: prometheus.NewDesc("atlantide_run_slots_waiting", "Stacks that wait for a run slot.", nil, nil),
+	}
+}
+
+// Describe implements prometheus.Collector.
+func (m *slotMetrics) Describe(ch chan<- *prometheus.Desc) {
+	ch <- m.slots
+	ch <- m.waiting
+}
+
+// Collect implements prometheus.Collector.
+func (m *slotMetrics) Collect(ch chan<- prometheus.Metric) {
+	r := m.runner.Load()
+	if r == nil {
+		return
+	}
+	taken, free, waiting := r.Usage()
+	ch <- prometheus.MustNewConstMetric(m.slots, prometheus.GaugeValue, float64(taken), "taken")
+	ch <- prometheus.MustNewConstMetric(m.slots, prometheus.GaugeValue, float64(free), "free")
+	ch <- prometheus.MustNewConstMetric(m.waiting, prometheus.GaugeValue, float64(waiting))
 }

@@ -156,6 +156,7 @@ func New(r Reconciler) *Reconciler {
 	r.runner = runner.New[*run](cmp.Or(r.RunSlots, DefaultRunSlots), r.memoryPool.budget.Total()-r.initialClaim(memoryEstimate{}))
 	if r.Metrics != nil {
 		r.Metrics.Memory.pool.Store(r.memoryPool)
+		r.Metrics.Slots.runner.Store(r.runner)
 	}
 	return &r
 }

@@ -200,6 +200,17 @@ func (r *Runner[J]) Revisit(key types.NamespacedName) (description J) {
 	return description
 }
 
+// Usage counts the slots that are taken and free, and the objects that wait for one.
+func (r *Runner[J]) Usage() (taken, free, waiting int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, t := range r.slots.tenants {
+		taken += t.held()
+		waiting += len(t.line)
+	}
+	return taken, r.slots.free, waiting
+}
+
 // Drain refuses new jobs, and waits until all have ended or ctx has.
 func (r *Runner[J]) Drain(ctx context.Context) {
 	r.mu.Lock()

@@ -44,6 +44,9 @@ func TestNamespacesShareSlots(t *testing.T) {
 				t.Errorf("namespace %d got %d slots in %s, want %d", n, got, waited, want)
 			}
 		}
+		if taken, free, waiting := r.Usage(); taken != 16 || free != 0 || waiting != 6*300-16 {
+			t.Errorf("%d taken, %d free, %d waiting", taken, free, waiting)
+		}
 		r.Leave(keyOf("5", 0)) // gives up its place in line
 		r.Leave(keyOf("0", 0)) // frees a slot
 		if woken, _ := queue.Get(); woken.NamespacedName != keyOf("5", 1) || queue.Len() != 0 {
