@@ -29,6 +29,7 @@ type reconcileCache struct {
 type purgeProgress struct {
 	request string
 	parts   [maxPurged]bool
+	refused bool // at least one part
 }
 
 // fingerprint is everything that a reconcile depends on, and how it ended. Equal
@@ -87,12 +88,13 @@ func (m *reconcileCache) answered(key types.NamespacedName, request string, part
 }
 
 // answer keeps that a part of a request to purge was answered; only the last request counts.
-func (m *reconcileCache) answer(key types.NamespacedName, request string, part int) {
+func (m *reconcileCache) answer(key types.NamespacedName, request string, part int, refused bool) {
 	last, _ := m.purged.Get(key)
 	if last.request != request {
 		last = purgeProgress{request: request}
 	}
 	last.parts[part] = true
+	last.refused = last.refused || refused
 	m.purged.Put(key, last)
 }
 

@@ -64,7 +64,7 @@ func (r *Reconciler) purge(ctx context.Context, sc *scope, req request.Request) 
 		default:
 			refuse("", fmt.Sprintf("%d partitions are asked for at once, more than the %d allowed; nothing is purged", len(ids), maxPurged))
 		}
-		r.cache.answer(sc.key(), subject, 0)
+		r.cache.answer(sc.key(), subject, 0, !list)
 		ids = nil
 	}
 	var unfinished error
@@ -84,13 +84,16 @@ func (r *Reconciler) purge(ctx context.Context, sc *scope, req request.Request) 
 			unfinished = fmt.Errorf("purge partition %s: %w", clip.To(id, 64), err)
 			continue
 		}
-		r.cache.answer(sc.key(), subject, i)
+		r.cache.answer(sc.key(), subject, i, err != nil)
 	}
 	if unfinished != nil {
 		return unfinished
 	}
 	sc.found.purge = token
 	r.cache.seen.Forget(sc.key()) // what it waits for may have come
+	if progress, _ := r.cache.purged.Get(sc.key()); progress.refused {
+		return model.Errorf(model.StateError, model.ClassUser, "not every partition was purged; see the PurgeRefused events")
+	}
 	return nil
 }
 

@@ -63,6 +63,7 @@ func TestPurgeByRequest(t *testing.T) {
 	refused := []string{l.partitionID(lives), abroad, unknown, "all"}
 	l.edit(asker, asksToPurge(refused...))
 	l.handledPurge(asker, refused...)
+	l.answered(asker, v1alpha1.RequestPurge, l.read(asker).Status.LastHandledPurge, v1alpha1.RequestRefused)
 	l.eventually(func(g gomega.Gomega) {
 		notes := strings.Join(l.events(asker, v1alpha1.EventPurgeRefused), "\n")
 		for _, says := range []string{
@@ -78,6 +79,7 @@ func TestPurgeByRequest(t *testing.T) {
 
 	l.edit(asker, asksToPurge(l.partitionID(orphan)))
 	l.handledPurge(asker, l.partitionID(orphan))
+	l.answered(asker, v1alpha1.RequestPurge, l.partitionID(orphan), v1alpha1.RequestHandled)
 	l.eventually(func(g gomega.Gomega) {
 		g.Expect(l.events(asker, v1alpha1.EventPurged)).To(gomega.ConsistOf(gomega.HavePrefix(fmt.Sprintf(
 			"purged partition %s of Stack 'orphan': 2 resources forgotten, 2 files of ", l.partitionID(orphan)))))

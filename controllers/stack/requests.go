@@ -54,7 +54,7 @@ func (r *Reconciler) handleRequests(ctx context.Context, sc *scope) {
 		ctrl.LoggerFrom(ctx).Info("a request is tried again", "error", err.Error())
 	}
 	for _, a := range sc.found.answers {
-		if a.Refusal != nil {
+		if a.Refusal != nil && a.Kind != v1alpha1.RequestPurge { // purge emits an Event per partition
 			r.emit(sc.stack, notice.Warning(a.Kind+string(v1alpha1.RequestRefused), a.Kind, errorLine(a.Refusal)))
 		}
 	}
