@@ -89,9 +89,9 @@ func (a approval) handledBy(digest string) string {
 }
 
 // superseded is the digest of the approved plan that the plan of another digest took
-// the place of, "" if there is none.
+// the place of, "" if there is none. A plan whose run started was used, not superseded.
 func (a approval) superseded(digest string) string {
-	if a.given != "" && a.given == a.pending && a.given != digest {
+	if a.given != "" && a.given == a.pending && a.given != digest && !a.used {
 		return a.given
 	}
 	return ""

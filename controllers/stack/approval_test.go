@@ -230,3 +230,12 @@ func TestWaitingNamesARemovedGuard(t *testing.T) {
 		}
 	}
 }
+
+// The rest of a failed approved run needs a new approval, but nothing has drifted.
+func TestUsedApprovalIsNotSuperseded(t *testing.T) {
+	a := approval{given: digestA, handled: digestA, pending: digestA, used: true}
+	o := waiting(a.judge(true, digestB), &v1alpha1.StackPlan{Digest: digestB}, a.given, a.superseded(digestB))
+	if o.reason != v1alpha1.ReasonApprovalRequired || a.judge(true, digestB).mayRun() {
+		t.Errorf("%s: %s", o.reason, o.message)
+	}
+}
