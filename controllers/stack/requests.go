@@ -60,6 +60,23 @@ func (r *Reconciler) handleRequests(ctx context.Context, sc *scope) {
 	}
 }
 
+// echoAnswers writes status.requests before a run starts. A reconcile during the run would
+// otherwise handle the same requests again. If the write fails, the run's next one carries them.
+func (r *Reconciler) echoAnswers(ctx context.Context, sc *scope) {
+	if len(sc.found.answers) == 0 {
+		return
+	}
+	// On a copy, so that the run's own writes still notice what others wrote meanwhile.
+	err := r.patchStatus(ctx, sc.stack.DeepCopy(), func(status *v1alpha1.StackStatus) {
+		status.Requests = request.Echo(status.Requests, sc.found.answers, r.Now())
+	})
+	if err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "cannot echo requests before a run")
+		return
+	}
+	sc.found.answers = nil
+}
+
 func parseEpoch(value string) (int64, error) {
 	epoch, err := strconv.ParseInt(value, 10, 64)
 	if err != nil || epoch < 1 {

@@ -1,6 +1,7 @@
 package stack
 
 import (
+	"context"
 	"strconv"
 	"sync/atomic"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
@@ -57,7 +59,34 @@ func TestUnlockOfADeadHolder(t *testing.T) {
 	l.waitsFor(l.edit(s, setConfig(file(`"f.txt"`, `"two"`))), v1alpha1.WaitLock, v1alpha1.ReasonLeaseHeld)
 	l.Expect(meta.FindStatusCondition(l.read(s).Status.Conditions, v1alpha1.ConditionLocked).Message).To(gomega.ContainSubstring("its epoch is " + epoch))
 	l.answered(l.edit(s, annotate(v1alpha1.AnnotationUnlock, epoch)), v1alpha1.RequestUnlock, epoch, v1alpha1.RequestHandled)
+	l.eventually(func(g gomega.Gomega) { g.Expect(l.read(s).Status.WaitingFor).To(gomega.BeEmpty()) }) // the echo comes before the run
 	l.Expect(l.files(l.applied(s))).To(gomega.HaveKeyWithValue("f.txt", "two"))
+}
+
+// delayedApply holds runs back before they take their lock.
+type delayedApply struct {
+	Engine
+	proceed chan struct{}
+}
+
+func (e delayedApply) Apply(ctx context.Context, request engine.ApplyRequest) (*engine.Result, error) {
+	select {
+	case <-e.proceed:
+	case <-ctx.Done():
+	}
+	return e.Engine.Apply(ctx, request)
+}
+
+// Without its echo, a request would be handled again by a reconcile during the run.
+func TestRequestIsEchoedBeforeTheRunTakesItsLock(t *testing.T) {
+	t.Parallel()
+	l := newLand(t)
+	proceed := make(chan struct{})
+	l.operate(func(s *settings) { s.engine = func(e Engine) Engine { return delayedApply{e, proceed} } })
+	s := l.create(l.stackOf("s", file(`"f.txt"`, `"one"`), annotate(v1alpha1.AnnotationUnlock, "1")))
+	l.answered(s, v1alpha1.RequestUnlock, "1", v1alpha1.RequestRefused)
+	close(proceed)
+	l.toldOnce(l.applied(s), "UnlockRefused")
 }
 
 func TestCancelOutlivesTheProcess(t *testing.T) {

@@ -47,6 +47,7 @@ func (r *Reconciler) schedule(ctx context.Context, n *run, execute func(context.
 // The run writes its own final status, because no worker is left for that at shutdown.
 func (r *Reconciler) launch(ctx context.Context, n *run) bool {
 	sc := n.scope
+	r.echoAnswers(ctx, sc)
 	return r.runner.Go(ctrl.LoggerFrom(ctx), sc.key(), n, func(ctx context.Context) (ctrl.Result, error) {
 		defer sc.memory.release()
 		defer r.showProgress(ctx, n)()
