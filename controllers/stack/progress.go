@@ -84,12 +84,14 @@ func (r *Reconciler) showProgress(ctx context.Context, n *run) (stop func()) {
 
 func (r *Reconciler) writeProgress(ctx context.Context, key types.NamespacedName, n *run) error {
 	stack, err := r.status.Read(ctx, key)
-	if err != nil {
+	if err != nil || string(stack.UID) != n.record.Head.UID {
 		return err
 	}
 	return r.patchStatus(ctx, stack, func(status *v1alpha1.StackStatus) {
 		if showsLock(status, n.epoch.Load()) {
 			status.Run = n.progress.status(n.record.Summary)
+		} else if show := n.retryLock.Load(); show != nil {
+			(*show)(status)
 		}
 	})
 }

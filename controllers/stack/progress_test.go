@@ -51,3 +51,20 @@ func TestProgressIsShownDuringARun(t *testing.T) {
 	slow.clock.Step(time.Hour)
 	l.Expect(l.applied(s).Status.Run).To(gomega.BeNil())
 }
+
+// Without the epoch in status nobody could cancel the run.
+func TestLockIsShownAfterAFailedStatusWrite(t *testing.T) {
+	t.Parallel()
+	l := newLand(t)
+	o, slow := l.operateSlowly(1)
+	o.statusAway.Store(true)
+	s := l.slowStack(0)
+	l.running(slow, 1)
+	l.Expect(l.read(s).Status.Lock).To(gomega.BeNil())
+	o.statusAway.Store(false)
+	slow.clock.Step(progressInterval)
+	l.eventually(func(g gomega.Gomega) { g.Expect(l.read(s).Status.Lock).NotTo(gomega.BeNil()) })
+	l.Expect(message(l.read(s))).To(gomega.ContainSubstring("is being applied"))
+	slow.clock.Step(time.Hour)
+	l.applied(s)
+}

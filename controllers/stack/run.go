@@ -86,6 +86,9 @@ type run struct {
 	ended     func() error    // why it was told to end; nil = it was not
 	after     *state.Snapshot // what is recorded at its end; nil = not known
 
+	// retryLock repeats the change of status that publishLock could not write; nil if it could.
+	retryLock atomic.Pointer[func(*v1alpha1.StackStatus)]
+
 	approvedVia string // field managers of the approval annotation
 }
 
@@ -124,10 +127,42 @@ func (r *Reconciler) placeOf(n *run) engine.Place {
 }
 
 // publishLock shows the lock in status, with the plan that is about to run and what a run
-// before it left. A run does not depend on it.
+// before it left. If that fails, the run goes on and its progress reports retry.
 func (r *Reconciler) publishLock(ctx context.Context, n *run, fence model.Fence) {
 	sc := n.scope
 	n.epoch.Store(fence.Epoch)
+	lock := &v1alpha1.StackLock{
+		Lease: r.Leases.Name(sc.key(), sc.partition()), Epoch: fence.Epoch, Holder: safetext.Name(fence.Holder),
+		Operation: n.operation, AcquiredAt: metav1.NewTime(r.Now()).Rfc3339Copy(),
+	}
+	// Copies, because the progress reports may call show while the run changes its scope.
+	stack, handle, o := sc.stack.DeepCopy(), n.lock.handle, n.inProgress()
+	show := func(was v1alpha1.StackStatus, found findings) v1alpha1.StackStatus {
+		status := nextStatus(was, stack, found, o, r.Now())
+		status.Lock, status.Run = lock, n.progress.status(n.record.Summary)
+		return *status.DeepCopy()
+	}
+	found := sc.found
+	found.request = "" // answered at the end
+	next := func(was v1alpha1.StackStatus) v1alpha1.StackStatus { return show(was, found) }
+	stillValid := func(live *v1alpha1.Stack) bool { return live.Generation == stack.Generation && handle.Check() == nil }
+	_, err := r.status.Update(ctx, sc.stack, next, stillValid)
+	if err == nil {
+		sc.found.answers = nil // written; answers that are given during the run must not be overwritten
+		return
+	}
+	ctrl.LoggerFrom(ctx).Error(err, "cannot show the lock in status")
+	later := findings{artifact: found.artifact.DeepCopy(), plan: found.plan.DeepCopy(), scheduled: true}
+	n.retryLock.Store(new(func(status *v1alpha1.StackStatus) {
+		if status.ObservedGeneration <= stack.Generation && handle.Check() == nil {
+			*status = show(*status, later)
+		}
+	}))
+}
+
+// inProgress is the outcome that status shows during the run.
+func (n *run) inProgress() outcome {
+	sc := n.scope
 	o := outcome{
 		reason: v1alpha1.ReasonProgressing, message: "plan " + sc.found.plan.Text + " is being applied",
 		abnormal: condition.True(v1alpha1.ConditionReconciling), requeue: retry.Poll,
@@ -142,25 +177,7 @@ func (r *Reconciler) publishLock(ctx context.Context, n *run, fence model.Fence)
 	if sc.survey != "" {
 		o.message = clip.Message(o.message + "; " + sc.survey)
 	}
-	lock := &v1alpha1.StackLock{
-		Lease: r.Leases.Name(sc.key(), sc.partition()), Epoch: fence.Epoch, Holder: safetext.Name(fence.Holder),
-		Operation: n.operation, AcquiredAt: metav1.NewTime(r.Now()).Rfc3339Copy(),
-	}
-	found := sc.found
-	found.request = "" // answered at the end
-	next := func(was v1alpha1.StackStatus) v1alpha1.StackStatus {
-		status := nextStatus(was, sc.stack, found, o, r.Now())
-		status.Lock, status.Run = lock, n.progress.status(n.record.Summary)
-		return status
-	}
-	stillValid := func(live *v1alpha1.Stack) bool {
-		return live.Generation == sc.stack.Generation && n.lock.handle.Check() == nil
-	}
-	if _, err := r.status.Update(ctx, sc.stack, next, stillValid); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "cannot show the lock in status")
-		return
-	}
-	sc.found.answers = nil // written; answers that are given during the run must not be overwritten
+	return o
 }
 
 // gate is asked under the lock before each phase (AP-16 to AP-25): the head, read from

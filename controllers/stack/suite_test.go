@@ -147,6 +147,7 @@ type operator struct {
 	stop       func() // returns when all work has ended
 
 	apiAway             atomic.Bool // the API server does not answer this operator
+	statusAway          atomic.Bool // only its writes of status fail
 	apiReads, apiWrites atomic.Int64
 	queries, writes     atomic.Int64
 	began               cost // before the first reconcile
@@ -255,7 +256,7 @@ type counting struct {
 
 func (c counting) RoundTrip(r *http.Request) (*http.Response, error) {
 	switch {
-	case c.o.apiAway.Load():
+	case c.o.apiAway.Load(), c.o.statusAway.Load() && strings.HasSuffix(r.URL.Path, "/status"):
 		return nil, errors.New("connection refused")
 	case r.Method != http.MethodGet:
 		c.o.apiWrites.Add(1)
