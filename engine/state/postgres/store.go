@@ -143,6 +143,7 @@ func session(schema string, further map[string]string) func(context.Context, *pg
 		values[i] = settings[name]
 	}
 	return func(ctx context.Context, c *pgx.Conn) error {
+		c.TypeMap().TryWrapEncodePlanFuncs = slices.Insert(c.TypeMap().TryWrapEncodePlanFuncs, 0, wrapUUID)
 		_, err := c.Exec(ctx, "select set_config(s.name, s.value, false) from unnest($1::text[], $2::text[]) as s(name, value)", names, values)
 		return err
 	}
