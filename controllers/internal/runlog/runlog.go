@@ -79,10 +79,11 @@ func (l *Log) text(s string) string { return clip.To(safetext.Line(l.Scrub(s)), 
 func (l *Log) Start(ctx context.Context, fence model.Fence, start state.RunStart) {
 	l.fence, l.start, l.stop = fence, start, make(chan struct{})
 	l.writer.Go(func() {
-		for {
+		// A short run writes all of its events in one statement, at its end.
+		for write := l.begin; ; write = l.flush {
 			// Finish waits for this write, which therefore must not take long.
 			bounded, cancel := context.WithTimeout(ctx, flushPeriod)
-			_ = l.flush(bounded) // the next flush tries again, and Finish reports
+			_ = write(bounded) // the next flush tries again, and Finish reports
 			cancel()
 			select {
 			case <-time.After(flushPeriod):
@@ -114,12 +115,17 @@ func (l *Log) Finish(ctx context.Context, end state.RunEnd) error {
 	return errors.Join(flushErr, l.Store.FinishRun(ctx, l.Partition, l.fence.Epoch, end))
 }
 
-func (l *Log) flush(ctx context.Context) error {
+func (l *Log) begin(ctx context.Context) (err error) {
 	if !l.begun {
-		if err := l.Store.BeginRun(ctx, l.Partition, l.fence, l.start); err != nil {
-			return err
-		}
-		l.begun = true
+		err = l.Store.BeginRun(ctx, l.Partition, l.fence, l.start)
+		l.begun = err == nil
+	}
+	return err
+}
+
+func (l *Log) flush(ctx context.Context) error {
+	if err := l.begin(ctx); err != nil {
+		return err
 	}
 	l.mu.Lock()
 	batch := l.events[l.written:]

@@ -111,8 +111,8 @@ func (s *Store) ClaimStackNames(ctx context.Context, partition, namespace string
 				on conflict do nothing`, s.options.Installation, namespace, names, id, supportedVersion); err != nil {
 				return err
 			}
-			if err := s.refuseTaken(ctx, tx, id, namespace, names); err != nil {
-				return err
+			if err := s.refuseTaken(ctx, tx, id, namespace, names); err != nil || len(owned) == 0 {
+				return err // a first claim has no names to release
 			}
 			_, err := tx.Exec(asWrite(ctx), `delete from stack_names t where installation = $1 and namespace = $2 and partition_id = $4 and stack_name <> all($3)
 				and not exists (select from nodes where partition_id = $4 and split_part(id, ':', 1) = t.stack_name)

@@ -155,7 +155,7 @@ func TestCosts(t *testing.T) {
 			return s.Commit(ctx, partition, fence, state.Batch{PutRows: []*state.Row{{ID: "s:t:a"}}})
 		}, 0, 1},
 		{"the current plan", func() error { _, err := s.Plans().Current(ctx, partition); return err }, 1, 0},
-		{"names claimed first", func() error { return s.ClaimStackNames(ctx, partition, "team-a", []string{"s"}) }, 2, 2},
+		{"names claimed first", func() error { return s.ClaimStackNames(ctx, partition, "team-a", []string{"s"}) }, 2, 1},
 		{"names claimed before", func() error { return s.ClaimStackNames(ctx, partition, "team-a", []string{"s"}) }, 1, 0},
 	} {
 		queries.Store(0)
