@@ -38,7 +38,10 @@ func (r *Reconciler) publishView(ctx context.Context, sc *scope, view planview.V
 // view is not the operator's to write: a terminating namespace takes no new ConfigMap, and its
 // Stacks must still be destroyed.
 func (r *Reconciler) publishViewBeforeRun(ctx context.Context, sc *scope, pl *planned, record *state.PlanRecord, v verdict) error {
-	if !v.approved() && awaited(&sc.stack.Status) == "" && sc.stack.Status.Failure == nil {
+	status := &sc.stack.Status
+	shown := awaited(status)
+	queued := shown == record.ChangesetDigest && status.Plan.Decision == v1alpha1.PlanNotRequired // it only waited for a slot
+	if !v.approved() && (shown == "" || queued) && status.Failure == nil {
 		return nil // the view is written once, after the run
 	}
 	r.publishView(ctx, sc, planview.View{Digest: record.ChangesetDigest, Plan: pl.plan})

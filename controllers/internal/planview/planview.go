@@ -106,8 +106,15 @@ func (p *Publisher) Publish(ctx context.Context, stack *v1alpha1.Stack, view Vie
 // write brings one ConfigMap to what it should be. It returns its resourceVersion, also beside
 // ErrForeign.
 func (p *Publisher) write(ctx context.Context, want page) (string, error) {
+	key := client.ObjectKey{Namespace: want.stack.Namespace, Name: want.name}
+	if want.shows != showsNoPlan && apierrors.IsNotFound(p.Client.Get(ctx, key, metadata())) {
+		// This saves a read. If the cache is behind, the create fails and the read decides.
+		if version, err := p.create(ctx, want); err == nil {
+			return version, nil
+		}
+	}
 	have := &corev1.ConfigMap{}
-	err := p.Live.Get(ctx, client.ObjectKey{Namespace: want.stack.Namespace, Name: want.name}, have)
+	err := p.Live.Get(ctx, key, have)
 	switch {
 	case client.IgnoreNotFound(err) != nil:
 		return "", err
