@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -55,18 +56,36 @@ func (w *Writer[O, S]) Write(ctx context.Context, object O, next S) (written boo
 	if equality.Semantic.DeepEqual(*w.Status(object), next) {
 		return false, nil
 	}
-	changed := object.DeepCopyObject().(O)
-	*w.Status(changed) = next
-	if err := w.Client.Status().Patch(ctx, changed, client.MergeFromWithOptions(object, client.MergeFromWithOptimisticLock{})); err != nil {
+	answer, err := w.patch(ctx, object, next)
+	if err != nil {
 		return false, err
 	}
-	w.adopt(object, changed)
+	w.adopt(object, answer, next)
 	w.noting.Lock()
 	defer w.noting.Unlock()
 	if key := client.ObjectKeyFromObject(object); !w.stale(key, object.GetResourceVersion()) {
 		w.written.Put(key, object.GetResourceVersion())
 	}
 	return true, nil
+}
+
+// patch sends the difference between two statuses and asks for metadata only in return, so that
+// the spec, which may hold a whole configuration, is neither encoded nor decoded.
+func (w *Writer[O, S]) patch(ctx context.Context, object O, next S) (metav1.Object, error) {
+	from, to := w.New(), w.New()
+	*w.Status(from), *w.Status(to) = *w.Status(object), next
+	to.SetResourceVersion(object.GetResourceVersion()) // in the patch, it is the optimistic lock
+	data, err := client.MergeFrom(from).Data(to)
+	if err != nil {
+		return nil, err
+	}
+	kind, err := w.Client.GroupVersionKindFor(object)
+	if err != nil {
+		return nil, err
+	}
+	answer := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: object.GetNamespace(), Name: object.GetName()}}
+	answer.SetGroupVersionKind(kind)
+	return answer, w.Client.Status().Patch(ctx, answer, client.RawPatch(types.MergePatchType, data))
 }
 
 // Update writes what next makes of the status. After a conflict it tries again from the live
@@ -85,16 +104,16 @@ func (w *Writer[O, S]) Update(ctx context.Context, object O, next func(S) S, sti
 		if live.GetUID() != object.GetUID() || !stillValid(live) {
 			break
 		}
-		w.adopt(object, live)
+		w.adopt(object, live, *w.Status(live))
 	}
 	return false, err
 }
 
-func (w *Writer[O, S]) adopt(object, newer O) {
+func (w *Writer[O, S]) adopt(object O, newer metav1.Object, status S) {
 	object.SetResourceVersion(newer.GetResourceVersion())
 	// A later patch of the finalizers replaces the whole list and relies on the version.
 	object.SetFinalizers(newer.GetFinalizers())
-	*w.Status(object) = *w.Status(newer)
+	*w.Status(object) = status
 }
 
 // Forget drops an object that is gone.
