@@ -4,6 +4,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"os"
 	"strconv"
@@ -13,11 +14,14 @@ import (
 
 	"github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
 const (
@@ -48,15 +52,12 @@ func TestFleet(t *testing.T) {
 	for i := range fleetNamespaces {
 		m.Expect(m.client.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: m.key(i).Namespace}})).To(gomega.Succeed())
 	}
-	await := func(series string, want int) (last scrape) {
-		m.Eventually(func() float64 {
-			m.alive()
-			last = scrapeOf(address)
-			return last.sum(series)
-		}, 9*time.Minute, time.Second).Should(gomega.BeNumerically(">=", want), series)
-		return last
-	}
-	before := await("atlantide_state_store_up", 1)
+	m.Eventually(func() float64 { return scrapeOf(address).sum("atlantide_state_queries_total") }, time.Minute, time.Second).ShouldNot(gomega.BeZero())
+	before := scrapeOf(address)
+	// The rate of a usual Prometheus: a scrape of 5,000 series is a noticeable part of what is measured.
+	scraping, stopScraping := context.WithCancel(t.Context())
+	defer stopScraping()
+	go wait.Until(func() { scrapeOf(address) }, 15*time.Second, scraping.Done())
 
 	began, cpu := time.Now(), m.cpu()
 	for i := range stacks {
@@ -66,13 +67,38 @@ func TestFleet(t *testing.T) {
 			Spec:       v1alpha1.StackSpec{Source: v1alpha1.StackSource{Inline: &v1alpha1.InlineSource{Files: files, Entrypoint: "infra.py"}}},
 		})).To(gomega.Succeed())
 	}
-	ready := await("atlantide_stack_ready", stacks)
+	m.awaitReady(stacks)
+	stopScraping()
+	ready := scrapeOf(address)
 	t.Logf("%d Stacks Ready after %s; the manager: %s of CPU, %d MiB at the peak", stacks, time.Since(began).Round(time.Second), m.cpu()-cpu, m.peak()>>20)
 	t.Logf("per Stack: %s", ready.since(before, stacks))
 
 	cpu = m.cpu()
 	<-time.After(time.Minute)
 	t.Logf("idle for a minute: %s of CPU; %s", m.cpu()-cpu, scrapeOf(address).since(ready, 1))
+}
+
+// awaitReady watches until so many Stacks have become Ready.
+func (m *machine) awaitReady(stacks int) {
+	m.Helper()
+	ctx, cancel := context.WithTimeout(m.Context(), 9*time.Minute)
+	defer cancel()
+	c, err := client.NewWithWatch(devenv.Cluster(m.T).RESTConfig, client.Options{Scheme: m.client.Scheme()})
+	m.Expect(err).NotTo(gomega.HaveOccurred())
+	for ready := map[types.UID]bool{}; len(ready) < stacks; { // the API server may end a watch
+		m.alive()
+		events, err := c.Watch(ctx, &v1alpha1.StackList{})
+		m.Expect(err).NotTo(gomega.HaveOccurred(), "%d Stacks are Ready", len(ready))
+		for event := range events.ResultChan() {
+			if s, ok := event.Object.(*v1alpha1.Stack); ok && meta.IsStatusConditionTrue(s.Status.Conditions, v1alpha1.ConditionReady) {
+				ready[s.UID] = true
+			}
+			if len(ready) == stacks {
+				break
+			}
+		}
+		events.Stop()
+	}
 }
 
 // removeStacks empties the test cluster, which all tests of the package share. No operator may be running.
