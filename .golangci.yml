@@ -383,7 +383,6 @@ linters:
           files: ["**/cmd/atlantide/internal/project/**"]
           deny: *ours
           allow:
-            - github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic
             - github.com/atlantide-org/atlantide-operator/engine/model
         pictures:
           list-mode: lax

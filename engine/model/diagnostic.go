@@ -61,6 +61,12 @@ const IgnoredFieldUnknown Kind = "IgnoredFieldUnknown"
 // parameters.
 const PolicyWithoutEffect Kind = "PolicyWithoutEffect"
 
+// UnreadInput is the code of the warning that the config does not read an input it was given.
+const UnreadInput Kind = "UnreadInput"
+
+// MistypedInput is the code of the warning that a string input replaces a value of another type.
+const MistypedInput Kind = "MistypedInput"
+
 // Diagnostics converts err to diagnostics: the error itself, followed by those in AlsoFailed. Joined errors are listed
 // in order. An error that is not an *Error yields a diagnostic without a position.
 func Diagnostics(err error) []Diagnostic {

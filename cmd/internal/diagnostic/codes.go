@@ -2,12 +2,6 @@ package diagnostic
 
 import "github.com/atlantide-org/atlantide-operator/engine/model"
 
-// UnreadInput is the code of an input that was given and not read.
-const UnreadInput model.Kind = "UnreadInput"
-
-// MistypedInput is the code of an input that is text in place of something else.
-const MistypedInput model.Kind = "MistypedInput"
-
 // ruleText says what a code is about.
 func ruleText(code model.Kind) string {
 	switch code {
@@ -39,9 +33,9 @@ func ruleText(code model.Kind) string {
 		return "A policy is enforced in a way that judges nothing, or not what was meant"
 	case model.IgnoredFieldUnknown:
 		return "A change to be ignored names no field of the resource's type"
-	case UnreadInput:
+	case model.UnreadInput:
 		return "An input was given that the config does not read"
-	case MistypedInput:
+	case model.MistypedInput:
 		return "An input was given as text in place of something else"
 	case model.PolicyViolationError:
 		return "A mandatory policy objects to the plan"

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/engine/model/tomltext"
@@ -136,7 +135,7 @@ func (in *Inputs) Mistyped(read map[string]any, defaults map[string]string) []mo
 			continue
 		}
 		mistyped = append(mistyped, model.Diagnostic{
-			Code: diagnostic.MistypedInput, Severity: model.SeverityWarning,
+			Code: model.MistypedInput, Severity: model.SeverityWarning,
 			Message: fmt.Sprintf("--var '%s' is text, and %s", sourcetree.Shown(g.name), kind),
 			Hint:    "a --var-file keeps types",
 		})
@@ -154,7 +153,7 @@ func (in *Inputs) Unread(read map[string]any, strict bool) []model.Diagnostic {
 		if _, ok := read[g.name]; ok || g.file != "" && !strict {
 			continue
 		}
-		d := model.Diagnostic{Code: diagnostic.UnreadInput, Severity: model.SeverityWarning, Hint: model.DidYouMean(g.name, known)}
+		d := model.Diagnostic{Code: model.UnreadInput, Severity: model.SeverityWarning, Hint: model.DidYouMean(g.name, known)}
 		if strict {
 			d.Severity = model.SeverityError
 		}

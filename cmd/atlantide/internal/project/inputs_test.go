@@ -10,7 +10,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"github.com/atlantide-org/atlantide-operator/cmd/internal/diagnostic"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
@@ -117,7 +116,7 @@ func TestMistyped(t *testing.T) {
 	read := map[string]any{"ports": "1", "team": "2", "size": "4", "on": "no", "n": "5", "name": "6", "nothing": "7"}
 	var got []string
 	for _, d := range in.Mistyped(read, map[string]string{"ports": "str", "on": "bool", "n": "int", "name": "str", "nothing": "NoneType", "unread": "int"}) {
-		if d.Code != diagnostic.MistypedInput || d.Severity != model.SeverityWarning || d.Hint == "" {
+		if d.Code != model.MistypedInput || d.Severity != model.SeverityWarning || d.Hint == "" {
 			t.Errorf("%+v", d)
 		}
 		got = append(got, d.Message)
@@ -141,7 +140,7 @@ func TestUnread(t *testing.T) {
 	must(t, err)
 	read := map[string]any{"region": "c", "default": nil}
 	warning := func(message, hint string) model.Diagnostic {
-		return model.Diagnostic{Code: diagnostic.UnreadInput, Severity: model.SeverityWarning, Message: message, Hint: hint}
+		return model.Diagnostic{Code: model.UnreadInput, Severity: model.SeverityWarning, Message: message, Hint: hint}
 	}
 	want := []model.Diagnostic{
 		warning("--var 'rgion' is not read by the config", "did you mean 'region'?"),
@@ -150,7 +149,7 @@ func TestUnread(t *testing.T) {
 	if diff := cmp.Diff(want, in.Unread(read, false)); diff != "" {
 		t.Errorf("each --var once, files serve other configs too (-want +got):\n%s", diff)
 	}
-	inFile := model.Diagnostic{Place: model.Place{File: "v.toml"}, Code: diagnostic.UnreadInput, Message: "'other' of v.toml is not read by the config"}
+	inFile := model.Diagnostic{Place: model.Place{File: "v.toml"}, Code: model.UnreadInput, Message: "'other' of v.toml is not read by the config"}
 	want = append([]model.Diagnostic{inFile}, want...)
 	for i := range want {
 		want[i].Severity = model.SeverityError
