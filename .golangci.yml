@@ -384,6 +384,7 @@ linters:
           deny: *ours
           allow:
             - github.com/atlantide-org/atlantide-operator/engine/model
+            - github.com/atlantide-org/atlantide-operator/providers/aws$  # the form of its settings
         pictures:
           list-mode: lax
           files: ["$all", "!**/engine/graph/draw/**", "!**/cmd/atlantide/**"]

@@ -18,12 +18,13 @@ import (
 type applyCommand struct {
 	*app
 
-	config  configFlags
-	state   stateFlags
-	options planFlags
-	view    planView
-	run     runFlags
-	format  formatFlags
+	config    configFlags
+	state     stateFlags
+	providers providerFlags
+	options   planFlags
+	view      planView
+	run       runFlags
+	format    formatFlags
 
 	dryRun, allowDrift, detailed bool
 	isDeploy                     bool
@@ -55,6 +56,7 @@ func (c *applyCommand) register(cmd *cobra.Command) {
 	flags.BoolVar(&c.dryRun, "dry-run", false, "end after the plan")
 	c.options.registerOnFailure(cmd)
 	c.run.register(cmd)
+	c.providers.register(cmd)
 	c.view.register(cmd)
 	c.format.registerJSON(cmd)
 }
@@ -190,7 +192,7 @@ func (c *applyCommand) printNotApplied(p *planned) error {
 // execute runs the plan that was shown.
 func (c *applyCommand) execute(ctx context.Context, w *workspace, at *target, p *planned) error {
 	request := engine.ApplyRequest{
-		Compilation: p.source.Compilation, Place: at.WithSecrets(p.session), Owner: at.owner(), Access: ambientAccess,
+		Compilation: p.source.Compilation, Place: at.WithSecrets(p.session), Owner: at.owner(), Access: c.providers.access(w.Project),
 		OnFailure: c.options.onFailure, Targets: c.options.targets, Replace: c.options.replace,
 		Report: c.isDeploy, Plan: p.Plan, Expect: c.run.expect,
 	}

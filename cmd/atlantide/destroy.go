@@ -20,6 +20,7 @@ type destroyCommand struct {
 	*app
 
 	state         stateFlags
+	providers     providerFlags
 	run           runFlags
 	targets, envs []string
 	dryRun        bool
@@ -44,6 +45,7 @@ func newDestroy(a *app) *cobra.Command {
 	c.state.registerLocking(cmd)
 	flags.BoolVar(&c.dryRun, "dry-run", false, "end after showing it")
 	c.run.register(cmd)
+	c.providers.register(cmd)
 	return cmd
 }
 
@@ -122,7 +124,7 @@ func (c *destroyCommand) execute(ctx context.Context, w *workspace, at *target, 
 	c.runs.watch(w.engine, p.Plan)
 	started := time.Now()
 	result, err := w.engine.Destroy(ctx, engine.DestroyRequest{
-		Place: at.WithSecrets(p.session), Owner: at.owner(), Access: ambientAccess, Targets: c.targets, Envs: c.envs, Plan: p.Plan, Expect: digest,
+		Place: at.WithSecrets(p.session), Owner: at.owner(), Access: c.providers.access(w.Project), Targets: c.targets, Envs: c.envs, Plan: p.Plan, Expect: digest,
 	})
 	if err != nil {
 		err = c.run.explainPlanDrift(err)

@@ -19,6 +19,7 @@
 //   - flagvalues.go: custom flag types
 //   - formatflags.go: --format and --json
 //   - planflags.go: flags that select what is planned and how it is shown
+//   - providerflags.go: --region, and the settings and credentials that providers get
 //   - runflags.go: --confirm, --expect and --parallelism
 //   - workspace.go: opening the project, with its engine and providers
 //   - config.go: input flags; loading a config or an artifact

@@ -37,16 +37,18 @@ func TestThePageShowsWhatItsConfigGives(t *testing.T) {
 // Every setting that the page shows is one.
 func TestThePageShowsAProjectFile(t *testing.T) {
 	page := read(t, filepath.Join(packageFolder, "..", "..", "docs", "cli.md"))
-	file := regexp.MustCompile("(?s)```toml\n(.*?)```").FindStringSubmatch(page)
-	if file == nil {
+	files := regexp.MustCompile("(?s)```toml\n(.*?)```").FindAllStringSubmatch(page, -1)
+	if files == nil {
 		t.Fatal("the page shows no project file")
 	}
 	t.Chdir(t.TempDir())
-	write(t, "atlantide.toml", file[1])
 	write(t, "infra.py", "")
-	for _, profile := range []string{"", "prod"} {
-		if stdout, stderr, code := atlantide(t.Context(), "-P", profile, "validate"); code != exitOK || stderr != "" {
-			t.Errorf("profile '%s', exit code %d: %s%s", profile, code, stdout, stderr)
+	for _, file := range files {
+		write(t, "atlantide.toml", file[1])
+		for _, profile := range []string{"", "prod"} {
+			if stdout, stderr, code := atlantide(t.Context(), "-P", profile, "validate"); code != exitOK || stderr != "" {
+				t.Errorf("profile '%s', exit code %d: %s%s", profile, code, stdout, stderr)
+			}
 		}
 	}
 }

@@ -18,10 +18,11 @@ import (
 type importCommand struct {
 	*app
 
-	config configFlags
-	file   string
-	state  stateFlags
-	format formatFlags
+	config    configFlags
+	file      string
+	state     stateFlags
+	providers providerFlags
+	format    formatFlags
 
 	node, external, idField string
 
@@ -47,6 +48,7 @@ func newImport(a *app) *cobra.Command {
 	c.state.registerLocking(cmd)
 	c.state.registerStack(cmd)
 	flags.Var(&c.config.defaultTags, "default-tag", "with --stack, one of its defaultTags as `KEY=VALUE`; repeatable")
+	c.providers.register(cmd)
 	flags.StringVar(&c.idField, "id-field", "", "the `FIELD` that EXTERNAL_ID is the value of, if not the type's own")
 	flags.BoolVar(&c.dryRun, "dry-run", false, "say what would be imported; takes no lock and writes nothing")
 	flags.BoolVar(&c.force, "force", false, "also what is recorded already; its row is written anew")
@@ -108,7 +110,7 @@ func (c *importCommand) importInto(ctx context.Context, w *workspace, e *evaluat
 		return err
 	}
 	request := engine.ImportRequest{
-		Compilation: e.Compilation, Place: at.WithSecrets(session), Owner: at.owner(), Access: at.restrict(ambientAccess),
+		Compilation: e.Compilation, Place: at.WithSecrets(session), Owner: at.owner(), Access: at.restrict(c.providers.access(w.Project)),
 		Node: c.node, ExternalID: c.external, IDField: c.idField, DryRun: c.dryRun, Force: c.force, AllowDrift: c.allowDrift,
 	}
 	if c.node == "" {

@@ -21,9 +21,10 @@ import (
 type refreshCommand struct {
 	*app
 
-	state  stateFlags
-	run    runFlags
-	format formatFlags
+	state     stateFlags
+	providers providerFlags
+	run       runFlags
+	format    formatFlags
 
 	write, prune, detailed, verbose bool
 }
@@ -47,6 +48,7 @@ func newRefresh(a *app) *cobra.Command {
 	flags.BoolVar(&c.write, "write", false, "record what is found, under the lock: what differs is planned again")
 	flags.BoolVar(&c.prune, "prune", false, "with --write, forget resources that are gone, rather than keep their rows to be planned again")
 	c.run.registerParallelism(cmd)
+	c.providers.register(cmd)
 	c.run.confirmFlags.register(cmd)
 	flags.Lookup("confirm").Usage = "for scripts that give it to every command that writes: a refresh asks nothing"
 	flags.BoolVarP(&c.verbose, "verbose", "v", false, "name the inputs that could not be checked")
@@ -123,7 +125,7 @@ func (c *refreshCommand) read(ctx context.Context, w *workspace, at *target, sna
 		return nil, err
 	}
 	drift, err := w.engine.Refresh(ctx, engine.RefreshRequest{
-		Snapshot: snapshot, Source: w.tree, Place: at.WithSecrets(session), Owner: at.owner(), Access: ambientAccess,
+		Snapshot: snapshot, Source: w.tree, Place: at.WithSecrets(session), Owner: at.owner(), Access: c.providers.access(w.Project),
 		Write: c.write, Prune: c.prune, SkipProviders: at.operatorOnly(),
 	})
 	if drift == nil && c.write && ctx.Err() != nil && !model.IsKind(err, model.InterruptedRunError) {

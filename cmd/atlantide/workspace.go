@@ -12,7 +12,6 @@ import (
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/components"
-	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/providers"
 	"github.com/atlantide-org/atlantide-operator/providers/aws/services"
@@ -117,11 +116,6 @@ func newRegistry(p *project.Project, database string) (*providers.Registry, erro
 		return nil, err
 	}
 	return builtin.NewRegistry(builtin.Options{Local: files, AWS: services.New(services.Options{Version: version.String()})})
-}
-
-// ambientAccess lets providers act as whoever runs the command.
-func ambientAccess(context.Context, string) (model.Settings, model.Credentials, error) {
-	return nil, model.Credentials{Ambient: true}, nil
 }
 
 // ownFiles are what a project keeps about itself, under whichever profile. A config that got

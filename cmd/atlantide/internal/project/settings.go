@@ -14,6 +14,8 @@ import (
 type setting struct {
 	types    []string           // as tomltext.TypeName has them; nil = any
 	keys     map[string]setting // of its table; nil = whatever the reader of the table takes
+	each     *setting           // for every value of a table whose keys the user chooses
+	itemType string             // of every item of an array; empty allows any
 	unserved bool               // the key is specified, and nothing reads it yet
 }
 
@@ -21,12 +23,18 @@ var (
 	text     = setting{types: []string{"a string"}}
 	number   = setting{types: []string{"an integer", "a float"}}
 	integer  = setting{types: []string{"an integer"}}
+	textList = setting{types: []string{"an array"}, itemType: "a string"}
 	later    = setting{unserved: true}
 	anyTable = setting{types: []string{"a table"}}
 )
 
 func table(keys map[string]setting) setting {
 	return setting{types: anyTable.types, keys: keys}
+}
+
+// namedTables describes tables such as [profile.NAME], which all have the same keys.
+func namedTables(keys map[string]setting) setting {
+	return setting{types: anyTable.types, each: new(table(keys))}
 }
 
 // settings are the keys of the project file, and of each profile in it.
@@ -45,7 +53,13 @@ var settings = map[string]setting{
 	}),
 	"lang":   table(map[string]setting{"fuel": integer}),
 	"inputs": anyTable,
-	"aws":    later, "provider": later, "components": later,
+	"aws": table(map[string]setting{
+		"role_arn": text, "external_id": text, "allowed_account_ids": textList, "default_tags": later, "ignore_tags": later,
+		"aliases": namedTables(map[string]setting{
+			"region": text, "profile": text, "endpoint": text, "role_arn": text, "external_id": text, "allowed_account_ids": textList,
+		}),
+	}),
+	"provider": later, "components": later,
 }
 
 // checkSettings refuses a key that nothing reads and a value that its key cannot take: ignored,
@@ -61,16 +75,7 @@ func checkSettings(whole section, file string, data []byte) error {
 	if !found {
 		return nil
 	}
-	if err := c.value(profiles, anyTable, "profile"); err != nil {
-		return err
-	}
-	named, _ := whole.table("profile")
-	for _, name := range slices.Sorted(maps.Keys(named)) {
-		if err := c.value(named[name], table(settings), "profile", name); err != nil {
-			return err
-		}
-	}
-	return nil
+	return c.value(profiles, namedTables(settings), "profile")
 }
 
 type checker struct {
@@ -104,7 +109,21 @@ func (c checker) value(v any, takes setting, path ...string) error {
 	if kind := tomltext.TypeName(v); takes.types != nil && !slices.Contains(takes.types, kind) {
 		return c.errorf(path, "%s in %s must be %s, not %s", shownKey(path, nil), c.file, strings.Join(takes.types, " or "), kind)
 	}
-	if values, ok := v.(map[string]any); ok && takes.keys != nil {
+	items, _ := v.([]any)
+	for _, item := range items {
+		if kind := tomltext.TypeName(item); takes.itemType != "" && kind != takes.itemType {
+			return c.errorf(path, "each item of %s in %s must be %s, not %s", shownKey(path, nil), c.file, takes.itemType, kind)
+		}
+	}
+	values, _ := v.(map[string]any)
+	if takes.each != nil {
+		for _, name := range slices.Sorted(maps.Keys(values)) {
+			if err := c.value(values[name], *takes.each, append(slices.Clone(path), name)...); err != nil {
+				return err
+			}
+		}
+	}
+	if takes.keys != nil {
 		return c.check(values, takes.keys, path...)
 	}
 	return nil
@@ -134,6 +153,9 @@ func meant(name string, path []string, keys map[string]setting) string {
 	if len(path) > 1 && path[0] == "profile" {
 		within = sourcetree.Shown("profile." + path[1])
 		path = path[2:]
+	}
+	if _, ok := settings["aws_"+name]; ok && slices.Equal(path, []string{"aws"}) {
+		name = "aws_" + name
 	}
 	if _, ok := settings[name]; ok && len(path) > 0 {
 		if within == "" {
