@@ -34,3 +34,22 @@ func TestProgress(t *testing.T) {
 		t.Errorf("%q is written where nobody looks", out.String())
 	}
 }
+
+func TestWaitingNodeStaysVisible(t *testing.T) {
+	var out bytes.Buffer
+	l := New(terminal.Screen{Writer: &out, Width: 80}, 3)
+	for _, step := range []struct{ reason, phase, node, message, want string }{
+		{"a node starts", "node_start", "a", "", "0/3 done, 1 at work: t.T:a"},
+		{"it waits", apply.EventProgress, "a", "creating", "0/3 done, t.T:a: creating"},
+		{"another start does not hide the wait", "node_start", "b", "", "0/3 done, t.T:a: creating"},
+		{"the latest message wins", apply.EventProgress, "b", "deleting", "0/3 done, t.T:b: deleting"},
+		{"the earlier wait shows again", "node_finish", "b", "", "1/3 done, t.T:a: creating"},
+		{"a failure ends the wait", "node_fail", "a", "", "2/3 done"},
+	} {
+		out.Reset()
+		l.Handle(apply.Event{Phase: step.phase, NodeID: "s:t.T:" + step.node, Detail: map[string]any{"message": step.message}})
+		if got := out.String(); got != clearLine+step.want {
+			t.Errorf("%s: got %q, want %q", step.reason, got, step.want)
+		}
+	}
+}
