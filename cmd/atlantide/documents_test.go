@@ -21,6 +21,7 @@ func TestThePageShowsWhatItsConfigGives(t *testing.T) {
 	for _, args := range [][]string{
 		{"plan", "infra.py"}, {"build", "infra.py"}, {"graph", "infra.py"}, {"verify", "out.atlas"}, {"build", "infra.py", "--json"},
 		{"apply", "infra.py", "--confirm"},
+		{"providers"}, {"schema", "random.Password"},
 		{"refresh"}, {"output"}, {"output", "greeting_checksum"}, {"import", "demo:*", "-c", "infra.py", "--state", "new.db"},
 	} {
 		stdout, stderr, code := atlantide(t.Context(), args...)

@@ -62,6 +62,7 @@ func newRoot(a *app) *cobra.Command {
 	root.AddCommand(
 		newValidate(a), newPlan(a), newApply(a), newDestroy(a), newRefresh(a), newImport(a),
 		newBuild(a), newVerify(a), newDeploy(a),
+		newProviders(a), newResources(a), newSchema(a),
 		newGraph(a), newOutput(a), newState(a), newSecret(a), newCompletion(a.Console),
 	)
 	return root

@@ -12,6 +12,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/components"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/providers"
 	"github.com/atlantide-org/atlantide-operator/providers/aws/services"
@@ -76,6 +77,19 @@ func (o *projectOpener) project() (*project.Project, error) {
 		o.log.Named("project").Debug("opened", zap.String("root", p.Root), zap.String("file", p.File), zap.String("profile", p.Profile))
 	}
 	return p, err
+}
+
+// schemas returns the schemas of the providers that a run in this project would use.
+func (o *projectOpener) schemas() (*model.Schemas, error) {
+	p, err := o.project()
+	if err != nil {
+		return nil, err
+	}
+	registry, err := newRegistry(p, "")
+	if err != nil {
+		return nil, err
+	}
+	return registry.Schemas(), nil
 }
 
 // checkComponents holds the vendored components to their lock, and removes the compiled

@@ -180,9 +180,10 @@ func (t *ResourceType) ObjectAddress(inputs map[string]any) (string, bool) {
 // ProviderSchema is everything the engine knows of a provider without calling it. It holds
 // no Go function, so that it can be printed and sent as JSON (docs/design/schema.md).
 type ProviderSchema struct {
-	Name    string          `json:"name"`            // "local"
-	Version string          `json:"version"`         // semver, stamped on nodes and rows, pinned by artifacts
-	Module  string          `json:"module,omitzero"` // "atlantide.providers.local"
+	Name    string          `json:"name"`             // "local"
+	Version string          `json:"version"`          // semver, stamped on nodes and rows, pinned by artifacts
+	Module  string          `json:"module,omitzero"`  // "atlantide.providers.local"
+	Summary string          `json:"summary,omitzero"` // one sentence for lists of providers
 	Types   []*ResourceType `json:"types,omitzero"`
 
 	// Constants and Helpers are what the module exports beside the classes of its types

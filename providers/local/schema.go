@@ -20,6 +20,7 @@ func newSchema(roots []string) *model.ProviderSchema {
 		Name:    "local",
 		Version: "1.0.0",
 		Module:  "atlantide.providers.local",
+		Summary: "Files on the local file system.",
 		Types: []*model.ResourceType{
 			{
 				Name: typeFile, Provider: "local", Class: "File", Kind: model.KindResource,

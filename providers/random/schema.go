@@ -31,6 +31,7 @@ var schema = &model.ProviderSchema{
 	Name:    "random",
 	Version: "1.0.0",
 	Module:  "atlantide.providers.random",
+	Summary: "Values that are generated once and then kept.",
 	Types: []*model.ResourceType{
 		generator("Uuid", "A random UUID, version 4."),
 		secret(generator("Password", "A random password.",

@@ -14,5 +14,8 @@
 //   - statelist.go: the tables of nodes, locks and health checks
 //   - statenode.go: one recorded node
 //   - statechange.go: previews of a move, a removal and a restore
+//   - providers.go: the list of providers
+//   - resources.go: the list of resource types
+//   - schema.go: the fields of one resource type
 //   - fields.go: the lines about single fields that several reports share
 package report

@@ -8,12 +8,24 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// Table is rows in columns, one line each. On a terminal a head stands above them; paint
-// puts a line into its colours.
+// Table prints rows in aligned columns. The header is printed only on a terminal, so that a pipe
+// gets one record per line. paint, unless nil, styles the finished line of row i.
 func (s Screen) Table(header []string, rows [][]string, paint func(i int, line string) string) error {
+	if s.Width == 0 {
+		header = nil
+	}
+	return s.table(header, rows, paint)
+}
+
+// TableWithHeader is Table for rows that make no sense without the header, which it always prints.
+func (s Screen) TableWithHeader(header []string, rows [][]string) error {
+	return s.table(header, rows, nil)
+}
+
+func (s Screen) table(header []string, rows [][]string, paint func(i int, line string) string) error {
 	var text strings.Builder
 	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	hasHeader := s.Width > 0
+	hasHeader := header != nil
 	if hasHeader {
 		rows = append([][]string{header}, rows...)
 	}

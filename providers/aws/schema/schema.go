@@ -21,6 +21,7 @@ func New() *model.ProviderSchema {
 		Name:       Name,
 		Version:    Version,
 		Module:     "atlantide.providers.aws",
+		Summary:    "Amazon Web Services.",
 		Constants:  constants(),
 		Helpers:    helpers(),
 		Components: components(),
