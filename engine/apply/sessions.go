@@ -63,7 +63,9 @@ func (s *sessions) open(ctx context.Context, name string) (*model.Session, error
 		return session, err
 	})
 	if err != nil {
-		return nil, model.Errorf(model.ProviderError, model.ClassOf(err), "provider '%s' could not be opened: %w", name, err)
+		e := model.Errorf(model.ProviderError, model.ClassOf(err), "provider '%s' could not be opened: %w", name, err)
+		e.Fault = model.FaultOf(err) // scrubbing hides a cause that quotes a secret
+		return nil, e
 	}
 	return cmp.Or(session, &model.Session{}), nil
 }
