@@ -64,12 +64,21 @@ func (l *Log) Add(e apply.Event) {
 		return
 	}
 	var detail []string
-	for _, key := range slices.Sorted(maps.Keys(e.Detail)) {
+	for _, key := range detailKeys(e.Detail) {
 		detail = append(detail, fmt.Sprintf("%s=%v", key, secrets.Redact(e.Detail[key])))
 	}
 	l.events = append(l.events, state.RunEvent{
 		Seq: len(l.events) + 1, At: e.At, Phase: e.Phase, Action: e.Action, NodeID: l.text(e.NodeID), Detail: l.text(strings.Join(detail, " ")),
 	})
+}
+
+// detailKeys are sorted, with the error last: clipping a long one must not cut off the request id.
+func detailKeys(detail map[string]any) []string {
+	keys := slices.Sorted(maps.Keys(detail))
+	if i := slices.Index(keys, "error"); i >= 0 {
+		keys = append(slices.Delete(keys, i, i+1), "error")
+	}
+	return keys
 }
 
 // text scrubs first: a secret that was escaped or cut might not be recognised.
