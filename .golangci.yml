@@ -348,12 +348,20 @@ linters:
             - github.com/atlantide-org/atlantide-operator/hack/devenv
         controllers:
           list-mode: lax
-          files: ["**/controllers/**", "!$test"]
+          files: ["**/controllers/**", "!**/controllers/internal/credentials/**", "!$test"]
           deny: *ours
           allow:
             - github.com/atlantide-org/atlantide-operator/api
             - github.com/atlantide-org/atlantide-operator/controllers
             - github.com/atlantide-org/atlantide-operator/engine
+        credentials:
+          list-mode: lax
+          files: ["**/controllers/internal/credentials/**"]
+          deny: *ours
+          allow:
+            - github.com/atlantide-org/atlantide-operator/api
+            - github.com/atlantide-org/atlantide-operator/engine
+            - github.com/atlantide-org/atlantide-operator/providers/aws$  # the names of its settings; no SDK
         stores:
           list-mode: lax
           files: ["**/controllers/**", "!$test"]

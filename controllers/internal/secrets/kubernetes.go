@@ -30,8 +30,8 @@ const readTimeout = 15 * time.Second
 type reader struct {
 	namespace, account string
 	spec               *v1alpha1.StackSecrets
-	client             func() (corev1.SecretInterface, error) // made once, when it is needed
-	accounts           corev1.ServiceAccountInterface         // read as the operator
+	client             func() (*corev1.CoreV1Client, error) // made once, when it is needed
+	accounts           corev1.ServiceAccountInterface       // read as the operator
 	asked              atomic.Bool
 
 	mu   sync.Mutex
@@ -50,15 +50,11 @@ func newReader(config *rest.Config, own corev1.ServiceAccountsGetter, stack *v1a
 	if k.account == "" {
 		k.account = DefaultAccount
 	}
-	k.client = sync.OnceValues(func() (corev1.SecretInterface, error) {
+	k.client = sync.OnceValues(func() (*corev1.CoreV1Client, error) {
 		as := rest.CopyConfig(config)
 		// The groups of a service account follow from its name; none is asked for.
 		as.Impersonate = rest.ImpersonationConfig{UserName: "system:serviceaccount:" + k.namespace + ":" + k.account}
-		client, err := corev1.NewForConfig(as)
-		if err != nil {
-			return nil, err
-		}
-		return client.Secrets(k.namespace), nil
+		return corev1.NewForConfig(as)
 	})
 	return k
 }
@@ -119,7 +115,7 @@ func (k *reader) read(ctx context.Context, at place) (map[string]secrets.Text, e
 	}
 	ctx, cancel := unlogged(ctx)
 	defer cancel()
-	secret, err := client.Get(ctx, at.secret, metav1.GetOptions{})
+	secret, err := client.Secrets(k.namespace).Get(ctx, at.secret, metav1.GetOptions{})
 	if err != nil {
 		return nil, k.unreadable(ctx, at, err)
 	}
