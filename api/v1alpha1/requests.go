@@ -34,6 +34,7 @@ const (
 	RequestCancel    = "Cancel"
 	RequestUnlock    = "Unlock"
 	RequestPurge     = "Purge"
+	RequestOrphan    = "Orphan"
 )
 
 // Annotations by which people and tools ask something of a Stack (operator.md 1.4).
@@ -51,6 +52,9 @@ const (
 	// AnnotationUnlock releases the lock that is held under the epoch it names. The run that
 	// held it can record nothing more.
 	AnnotationUnlock = "atlantide.io/unlock"
+	// AnnotationOrphan makes a deletion keep the resources, whatever spec.deletion.policy says.
+	// Its value must be the Stack's UID, so that a copy of the annotation has no effect.
+	AnnotationOrphan = "atlantide.io/orphan"
 	// AnnotationPurge forgets the orphaned partitions of the namespace that it names in full,
 	// separated by commas, and deletes their local files. "list", or "list:" and anything,
 	// asks which there are. Any new value is a new request, echoed in

@@ -5,7 +5,10 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"net/url"
 	"os"
+	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -41,6 +44,7 @@ type options struct {
 	localDataRoot  string
 	localQuota     local.Quota
 	sealingKey     string
+	aws            stack.AWSLimits
 
 	orphanRetention time.Duration
 	runRetention    time.Duration
@@ -72,6 +76,9 @@ func parse(args []string, output io.Writer) (*options, error) {
 	f.StringVar(&o.stateSchema, "state-schema", "", "Postgres schema `name` of the state store, atlantide unless given; within one, a namespace and name belongs to one installation")
 	f.StringVar(&o.stateDSN, "state-dsn", "", "Postgres connection `string` of the state store; prefer the environment variable "+envDSN+", which other users of the machine cannot read")
 	f.StringVar(&o.sealingKey, "sealing-key-secret", stack.DefaultSealingKey, "`name` of the Secret in --lease-namespace with the keys that sensitive values are recorded under: data \"key\", and \"key-…\" for those before it, 32 bytes each; made at the first start")
+	f.BoolVar(&o.aws.OperatorAssumesRoles, "aws-operator-assumes-roles", false, "let every Stack name a role that the operator's own AWS identity assumes, with the external id atlantide:NAMESPACE; every role that trusts the operator must check that id")
+	f.Func("aws-operator-identity-namespaces", "comma-separated `namespaces` whose Stacks may use the operator's own AWS identity with all its rights", commaList(&o.aws.OperatorNamespaces))
+	f.Func("aws-allowed-endpoints", "comma-separated `URLs` that Stacks may name as their AWS endpoint; these receive tokens and signed requests", commaList(&o.aws.Endpoints))
 	f.StringVar(&o.localDataRoot, "local-data-root", "", "`folder` below which local.File resources of Stacks are written; without it they are refused")
 	f.Int64Var(&o.localQuota.NamespaceBytes, "local-namespace-bytes", local.DefaultNamespaceBytes, "`bytes` that the local files of one namespace may take, those of deleted Stacks included; a file takes whole blocks of 4 KiB, a folder one")
 	f.IntVar(&o.localQuota.NamespaceFiles, "local-namespace-files", local.DefaultNamespaceFiles, "`number` of local files and folders that one namespace may have, those of deleted Stacks included")
@@ -111,6 +118,21 @@ func parse(args []string, output io.Writer) (*options, error) {
 	return o, nil
 }
 
+// commaList appends the items of a flag's value to a list.
+func commaList(list *[]string) func(string) error {
+	return func(value string) error {
+		*list = append(*list, strings.Fields(strings.ReplaceAll(value, ",", " "))...)
+		return nil
+	}
+}
+
+func invalidNamespace(name string) bool { return len(validation.IsDNS1123Label(name)) > 0 }
+
+func invalidEndpoint(text string) bool {
+	u, err := url.Parse(text)
+	return err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || strings.ContainsAny(text, "@?#*")
+}
+
 func (o *options) check() error {
 	switch {
 	case o.stateDSN == "":
@@ -121,6 +143,10 @@ func (o *options) check() error {
 		return fmt.Errorf("--sealing-key-secret must be the name of a Secret")
 	case o.localQuota.NamespaceBytes < 1 || o.localQuota.NamespaceFiles < 1 || o.localQuota.FreeFloor < 0:
 		return fmt.Errorf("--local-namespace-bytes and --local-namespace-files must be above 0 and --local-free-floor not below")
+	case slices.ContainsFunc(o.aws.OperatorNamespaces, invalidNamespace):
+		return fmt.Errorf("--aws-operator-identity-namespaces must list names of namespaces, without wildcards")
+	case slices.ContainsFunc(o.aws.Endpoints, invalidEndpoint):
+		return fmt.Errorf("--aws-allowed-endpoints must list http or https URLs without user, query or wildcards")
 	case o.runRetention < 0:
 		return fmt.Errorf("--run-retention must not be negative")
 	case o.orphanRetention != 0 && o.orphanRetention < time.Hour:

@@ -116,8 +116,8 @@ func addStacks(mgr manager.Manager, config *rest.Config, o *options, installatio
 			REST: config, Namespace: o.leaseNamespace, Identity: identity(),
 			TTL: o.leaseTTL, Renew: o.leaseRenew, Grace: o.leaseGrace,
 		},
-		SealingKey: o.sealingKey,
-		Folders:    files.Folders(), Retention: o.orphanRetention, RunRetention: o.runRetention,
+		SealingKey: o.sealingKey, AWS: o.aws,
+		Folders: files.Folders(), Retention: o.orphanRetention, RunRetention: o.runRetention,
 		RunSlots: o.runSlots,
 		Controller: controller.Options{
 			MaxConcurrentReconciles: o.concurrent,

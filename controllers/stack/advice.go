@@ -43,6 +43,8 @@ func retryHint(when retry.When, approvalUsed bool) string {
 	switch when {
 	case retry.Never:
 		text = "; not retried until the Stack or its source changes, or the annotation " + v1alpha1.AnnotationReconcileRequestedAt + " does"
+	case retry.Interval:
+		text = "; checked again when the Stack changes, and every spec.interval"
 	case retry.Backoff:
 		text = "; retried at status.failure.nextRetryTime"
 	default:

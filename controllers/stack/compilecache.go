@@ -4,6 +4,7 @@ import (
 	"container/list"
 	"crypto/sha256"
 	"encoding/binary"
+	"fmt"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -25,9 +26,9 @@ type compileKey [sha256.Size]byte
 
 // newCompileKey hashes length-prefixed texts and the limits, so that no two evaluations
 // share their bytes.
-func newCompileKey(uid types.UID, revision string, inputs []byte, limits ...int64) compileKey {
+func newCompileKey(uid types.UID, revision string, inputs []byte, tags map[string]string, limits ...int64) compileKey {
 	var bytes []byte
-	for _, part := range []string{string(uid), revision, string(inputs)} {
+	for _, part := range []string{string(uid), revision, string(inputs), fmt.Sprintf("%q", tags)} { // fmt sorts the keys
 		bytes = append(binary.BigEndian.AppendUint64(bytes, uint64(len(part))), part...)
 	}
 	for _, limit := range limits {

@@ -49,7 +49,7 @@ func (r *Reconciler) delete(ctx context.Context, sc *scope) outcome {
 	switch {
 	case len(snapshot.Rows)+len(snapshot.Pending) == 0:
 		return r.finalize(ctx, sc, snapshot.Serial, state.EndedDestroyed, nil)
-	case deletionPolicy(sc.stack) == v1alpha1.DeletionOrphan,
+	case deletionPolicy(sc.stack) == v1alpha1.DeletionOrphan, sc.orphanRequested(),
 		sc.bound.Ended != "": // let go already, under Orphan, by a reconcile that ended half-way
 		return r.orphan(ctx, sc, snapshot)
 	case sc.stack.Spec.Suspend:
@@ -71,9 +71,13 @@ func blocked(reason, message string) outcome {
 // orphan leaves the resources and their record, and says so once.
 func (r *Reconciler) orphan(ctx context.Context, sc *scope, snapshot *state.Snapshot) outcome {
 	count := len(snapshot.Rows) + len(snapshot.Pending)
+	cause := "spec.deletion.policy Orphan"
+	if sc.orphanRequested() {
+		cause = "the annotation " + v1alpha1.AnnotationOrphan
+	}
 	o := r.finalize(ctx, sc, snapshot.Serial, state.EndedOrphaned, notice.Warning(v1alpha1.EventOrphaned, "Delete", clip.Message(fmt.Sprintf(
-		"%s managed by nobody from now on, as spec.deletion.policy Orphan says; recorded as partition %s: %s",
-		resourcesAre(count), sc.partition(), listedNames(slices.Collect(maps.Keys(snapshot.Rows)))))))
+		"%s managed by nobody from now on, as %s says; recorded as partition %s: %s",
+		resourcesAre(count), cause, sc.partition(), listedNames(slices.Collect(maps.Keys(snapshot.Rows)))))))
 	if o.label == labelOrphaned {
 		r.Metrics.Orphaned.Add(float64(count))
 	}
@@ -96,6 +100,8 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 	}
 	pl := &planned{current: current, plan: plan}
 	sc.fingerprint.SourceKind, sc.fingerprint.Revision = "deletion", "state"
+	sc.fingerprint.InputsDigest = withDestination("", sc.stack)
+	r.voidRedirectedApproval(sc, pl)
 	if err := r.echoUsed(ctx, sc); err != nil {
 		return patchFailed(err, stageDestroy)
 	}
@@ -131,19 +137,32 @@ func (r *Reconciler) runDestroy(ctx context.Context, n *run, limit int64, destro
 	working, done := r.runContext(ctx, n)
 	defer done()
 	result, err := r.Engine.Destroy(state.LimitLoad(working, limit), engine.DestroyRequest{
-		Place: r.placeOf(n), Owner: r.ownerOf(sc), Events: n.observe,
+		Place: r.placeOf(n), Owner: r.ownerOf(sc), Access: r.Credentials.Access(sc.stack), Events: n.observe,
 		Plan: pl.takePlan(), Expect: record.ChangesetDigest, Gate: n.gate(r), Parallelism: parallelism(&sc.stack.Spec),
 	})
 	r.recordResult(ctx, n, result, err)
 	if err != nil {
 		o := n.failed(err, stageDestroy, result)
-		if n.started {
-			o = o.withSuffix(fmt.Sprintf("; %s left", counted(int(sc.found.state.Resources), "resource")))
+		more := n.notDestroyed()
+		if o.lacksCredentials() || o.reason == v1alpha1.ReasonWrongAccount {
+			more += fmt.Sprintf("; to keep the resources and let the Stack go, annotate it with %s=%s", v1alpha1.AnnotationOrphan, sc.stack.UID)
 		}
-		return o
+		return o.withSuffix(more)
 	}
 	r.reportLeaks(sc, result)
 	return r.finalize(detached(ctx), sc, sc.found.state.Serial, state.EndedDestroyed, notice.Normal(v1alpha1.EventDestroyed, "Delete", clip.Message(destroyed)))
+}
+
+// notDestroyed counts and names what a failed destroy left; "" if it never started.
+func (n *run) notDestroyed() string {
+	if !n.started {
+		return ""
+	}
+	text := "; " + counted(int(n.scope.found.state.Resources), "resource") + " left"
+	if n.after != nil && len(n.after.Rows) > 0 {
+		text += ": " + listedNames(slices.Collect(maps.Keys(n.after.Rows)))
+	}
+	return clip.To(text, clip.MaxMessage/4)
 }
 
 // finalize removes the Lease, ends the partition as it was at that serial, and last

@@ -14,7 +14,7 @@
 // A reconcile, on a worker:
 //   - reconciler.go: Reconcile, the order of its steps, and the fast path; start here
 //   - scope.go: the state of one reconcile, and which step sets each part
-//   - requests.go: the table of request annotations; cancel and unlock
+//   - requests.go: the table of request annotations; cancel, unlock and orphan
 //   - defaults.go: defaults and limits of spec fields
 //   - restart.go: the fast path for steady Stacks after a restart
 //   - partition.go: binding a Stack to its state partition; the heartbeat
@@ -31,6 +31,7 @@
 //   - run.go: applying a plan and recording the result
 //   - lock.go: holding the Lease until the result is recorded
 //   - gate.go: the checks before each phase
+//   - credentials.go: failures of credentials; approvals after an edit of the account
 //   - interrupt.go: cancellation, timeout, shutdown and failure
 //   - recovery.go: lock takeover, late writes and API server outages
 //   - runresult.go: what is left to do after a run; rollback and leak summaries

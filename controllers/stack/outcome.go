@@ -13,6 +13,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/condition"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/credentials"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
@@ -107,6 +108,9 @@ func errorOutcome(err error, at stage) outcome {
 	if o.failed.Stalls() && reason != v1alpha1.ReasonStateUnavailable {
 		o.label, o.abnormal, o.requeue, o.concluded = labelStalled, condition.True(v1alpha1.ConditionStalled), retry.Never, concludedStalled
 	}
+	if reason == v1alpha1.ReasonWrongAccount { // new keys in the Secret heal it, and Secrets are not watched
+		o.requeue, o.concluded = retry.Interval, 0
+	}
 	if reason == v1alpha1.ReasonPolicyViolation {
 		o.abnormal = append(o.abnormal, condition.True(v1alpha1.ConditionPolicyViolated)...)
 	}
@@ -114,7 +118,7 @@ func errorOutcome(err error, at stage) outcome {
 		o.message = guardedDeletion(e.Nodes)
 	}
 	o.event = notice.Warning(reason, "Reconcile", o.message)
-	return o
+	return o.withSuffix(credentialFailureOf(err).advice)
 }
 
 // withReason is the outcome under another reason.
@@ -211,7 +215,7 @@ func reasonOf(err error, at stage) (reason string, kind model.Kind) {
 	if errors.Is(err, source.ErrMissing) {
 		return v1alpha1.ReasonInputUnavailable, kind
 	}
-	if _, ok := errors.AsType[source.InvalidError](err); ok {
+	if _, ok := errors.AsType[source.InvalidError](err); ok || errors.Is(err, credentials.ErrEndpoint) {
 		return v1alpha1.ReasonInputInvalid, kind
 	}
 	switch kind {
@@ -236,7 +240,9 @@ func reasonOf(err error, at stage) (reason string, kind model.Kind) {
 		model.RegistryError, model.ComponentError, model.PolicyConfigError, model.TargetError:
 		return v1alpha1.ReasonCompileFailed, kind
 	}
-	switch {
+	switch failure := credentialFailureOf(err); {
+	case failure.reason != "":
+		return failure.reason, kind
 	case at == stageDestroy:
 		return v1alpha1.ReasonDestroying, kind
 	case at == stageRun:

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/credentials"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planstore"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
@@ -47,6 +48,9 @@ func (r *Reconciler) plan(ctx context.Context, sc *scope) (*planned, error) {
 		return nil, err
 	}
 	if pl.compilation, err = r.resolve(ctx, sc); err != nil {
+		return nil, err
+	}
+	if err := r.Credentials.Limits.Check(&sc.stack.Spec); err != nil {
 		return nil, err
 	}
 	sc.found.artifact = new(artifactOf(sc.fingerprint.Head))
@@ -99,7 +103,7 @@ func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) 
 	if sc.stack.Spec.Inputs != nil {
 		given = sc.stack.Spec.Inputs.Raw
 	}
-	of := newCompileKey(sc.stack.UID, from.Digest, given, r.Fuel, r.Memory, maxNodes)
+	of := newCompileKey(sc.stack.UID, from.Digest, given, credentials.DefaultTags(&sc.stack.Spec), r.Fuel, r.Memory, maxNodes)
 	c := r.compilations.get(sc.key(), of)
 	if c == nil {
 		compilation, err := r.evaluate(ctx, sc, from, inputs)
@@ -143,7 +147,10 @@ func (r *Reconciler) evaluate(ctx context.Context, sc *scope, from *source.Tree,
 		r.memoryPool.updateEstimate(sc.key(), func(n *memoryEstimate) { n.memory, n.memoryOf = memory, from.Digest })
 		compilation, err := r.Engine.Compile(ctx,
 			engine.Source{Filename: from.Entrypoint, Text: from.Text()},
-			engine.CompileOptions{Inputs: inputs, Fuel: r.Fuel, Memory: memory, MaxNodes: maxNodes, Source: sourcetree.Texts(from.Files)})
+			engine.CompileOptions{
+				Inputs: inputs, DefaultTags: credentials.DefaultTags(&sc.stack.Spec),
+				Fuel: r.Fuel, Memory: memory, MaxNodes: maxNodes, Source: sourcetree.Texts(from.Files),
+			})
 		if memory == most || !errors.Is(err, model.ErrEvaluationMemory) {
 			return compilation, err
 		}

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/credentials"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/fairqueue"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
@@ -63,7 +64,8 @@ type Reconciler struct {
 	// LeaseTTL is how long a lock lasts without a renewal.
 	LeaseTTL time.Duration
 
-	Secrets Secrets
+	Secrets     Secrets
+	Credentials credentials.Broker
 
 	Folders Folders // nil = there are none
 	// Retention is after how long orphans are purged by themselves; 0 = never.
@@ -241,6 +243,7 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	if err != nil {
 		return r.withoutPlan(ctx, sc, r.planFailed(sc, err))
 	}
+	r.voidRedirectedApproval(sc, pl)
 	// That an approval was used outlives the record that shows it.
 	if err := r.echoUsed(ctx, sc); err != nil {
 		return patchFailed(err, stagePlan)

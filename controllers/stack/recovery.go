@@ -49,6 +49,7 @@ func (r *Reconciler) survey(ctx context.Context, sc *scope, handle lease.Handle,
 	} else {
 		drift, err := r.Engine.Refresh(ctx, engine.RefreshRequest{
 			Snapshot: snapshot, Owner: r.ownerOf(sc), Place: engine.Place{Secrets: sc.secrets()}, Parallelism: parallelism(&sc.stack.Spec),
+			Access: r.Credentials.Access(sc.stack),
 		})
 		text += leftBehind(snapshot, drift, err)
 	}

@@ -26,6 +26,10 @@ func (r *Reconciler) requestTable() request.Table[*scope] {
 			Handle: request.Parsed(parseEpoch, r.unlock),
 		},
 		{
+			Name: v1alpha1.RequestOrphan, Annotations: []string{v1alpha1.AnnotationOrphan}, Class: fairqueue.Edit,
+			Handle: checkOrphanRequest,
+		},
+		{
 			Name: v1alpha1.RequestPurge, Annotations: []string{v1alpha1.AnnotationPurge}, Class: fairqueue.Request,
 			Guard:  func(sc *scope) bool { return sc.stack.DeletionTimestamp.IsZero() && sc.active == nil },
 			Handle: r.purge,
@@ -75,6 +79,19 @@ func (r *Reconciler) echoAnswers(ctx context.Context, sc *scope) {
 		return
 	}
 	sc.found.answers = nil
+}
+
+// orphanRequested reports whether the annotation overrides spec.deletion.policy.
+func (sc *scope) orphanRequested() bool {
+	return sc.requests[v1alpha1.RequestOrphan].Value == string(sc.stack.UID)
+}
+
+// checkOrphanRequest only answers the request; the deletion acts on it.
+func checkOrphanRequest(_ context.Context, sc *scope, _ request.Request) error {
+	if sc.orphanRequested() {
+		return nil
+	}
+	return model.Errorf(model.AtlantideError, model.ClassUser, "the annotation %s is ignored; set it to this Stack's UID, %s", v1alpha1.AnnotationOrphan, sc.stack.UID)
 }
 
 func parseEpoch(value string) (int64, error) {

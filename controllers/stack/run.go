@@ -48,7 +48,7 @@ func (r *Reconciler) runApply(ctx context.Context, run *run, limit int64) outcom
 	working, done := r.runContext(ctx, run)
 	defer done()
 	result, err := r.Engine.Apply(state.LimitLoad(working, limit), engine.ApplyRequest{
-		Compilation: pl.compilation, Place: r.placeOf(run),
+		Compilation: pl.compilation, Place: r.placeOf(run), Access: r.Credentials.Access(sc.stack),
 		Owner: r.ownerOf(sc), OnFailure: onFailure(sc.stack), Plan: pl.takePlan(), Expect: record.ChangesetDigest, Gate: run.gate(r),
 		Parallelism: parallelism(&sc.stack.Spec), Events: run.observe,
 		Retain: func(ctx context.Context, bytes int64) error {

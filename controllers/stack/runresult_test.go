@@ -153,7 +153,7 @@ func TestCancelledDestroyStays(t *testing.T) {
 	l.eventually(func(g gomega.Gomega) { g.Expect(o.told(s)).To(gomega.MatchError(errCancelled)) })
 	close(slow.leave)
 	s = l.settled(s, metav1.ConditionFalse, v1alpha1.ReasonCancelled)
-	if m := message(s); !strings.HasSuffix(m, "; 1 resource left") || len(l.files(s)) != 1 {
+	if m := message(s); !strings.HasSuffix(m, "; 1 resource left: demo:local.File:greeting") || len(l.files(s)) != 1 {
 		t.Errorf("message %q, files %q", m, l.files(s))
 	}
 	o.stop()

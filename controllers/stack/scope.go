@@ -25,7 +25,7 @@ type scope struct {
 
 	bound        state.Partition  // bind or findPartition: the partition as it was at the start
 	memory       *reservation     // reserveMemory
-	approvalUsed bool             // currentPlan: the recorded plan was started under the approval
+	approvalUsed bool             // currentPlan: the recorded plan was started under the approval; also voidRedirectedApproval
 	config       configResult     // compile
 	loaded       bool             // observe: the state was read
 	session      *secrets.Session // openSecrets

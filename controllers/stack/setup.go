@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/credentials"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/lease"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/secrets"
@@ -34,6 +35,7 @@ type Config struct {
 	// SealingKey is the name of the Secret, in the namespace of the Locks, with the keys that
 	// state is sealed with; "" takes the default.
 	SealingKey string
+	AWS        AWSLimits
 	// Folders are where local files of partitions are; nil = nowhere.
 	Folders Folders
 	// Retention is after how long orphans are purged by themselves; 0 = never.
@@ -94,7 +96,7 @@ func Setup(mgr ctrl.Manager, c Config) (*Reconciler, error) {
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Events: mgr.GetEventRecorder(reporter),
 		Installation: c.Installation, Engine: c.Engine, Store: c.State, Leases: leases, LeaseTTL: cmp.Or(c.Locks.TTL, lease.DefaultTTL),
 		Views:   &planview.Publisher{Client: mgr.GetClient(), Live: mgr.GetAPIReader()},
-		Secrets: sessions, RunSlots: c.RunSlots, Clock: c.Clock,
+		Secrets: sessions, Credentials: credentials.Broker{Cluster: sessions, Limits: c.AWS}, RunSlots: c.RunSlots, Clock: c.Clock,
 		Folders: c.Folders, Retention: c.Retention, RunRetention: c.RunRetention,
 		Metrics: c.Metrics, Fuel: c.Fuel, Memory: c.Memory, MemoryTotal: c.MemoryTotal, Jitter: c.Jitter,
 	})

@@ -67,6 +67,9 @@ func (r *Reconciler) delayAfter(sc *scope, o outcome) time.Duration {
 		count = next.Count
 	}
 	after := schedule.Delay(o.requeue, count)
+	if o.lacksCredentials() { // a changed Secret is noticed within the interval (operator.md 1.16)
+		after = min(after, schedule.Delay(retry.Interval, count))
+	}
 	// What is missing is written again soon; a view that nobody waits for can take the interval.
 	hurry := sc.retryBookkeeping || sc.view.retry && (after == 0 || o.concluded == concludedWaiting)
 	if first := schedule.Delay(retry.Backoff, 1); hurry && (after == 0 || after > first) {

@@ -35,7 +35,8 @@ func (r *Reconciler) resolve(ctx context.Context, sc *scope) (*ir.Compilation, e
 	if inputs == nil {
 		inputs = map[string]any{}
 	}
-	v.InputsDigest, err = ir.PrefixedDigest(inputs)
+	digest, err := ir.PrefixedDigest(inputs)
+	v.InputsDigest = withDestination(digest, sc.stack)
 	return c, err
 }
 

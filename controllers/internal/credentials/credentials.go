@@ -37,7 +37,7 @@ type Cluster interface {
 const audience = "sts.amazonaws.com"
 
 // Access returns the access of one run. Nothing is fetched until a provider asks, and every
-// request fetches again, so a long run picks up a rotated Secret. A credential that cannot be had
+// request fetches again, so a long run can renew its token. A credential that cannot be had
 // is a model.Fault of kind CredentialsMissing; a forbidden endpoint is the error of Limits.Check.
 func (b Broker) Access(stack *v1alpha1.Stack) apply.Access {
 	stack = stack.DeepCopy() // status writes overwrite the caller's object during the run

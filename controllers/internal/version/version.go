@@ -15,7 +15,7 @@ import (
 type Vector struct {
 	// Head identifies the Stack, its source and the compiled artifact (AP-1).
 	state.Head
-	InputsDigest string
+	InputsDigest string // of the inputs, and of the accounts, regions and endpoints
 	PolicyDigest string
 	Serial       int64 // of the state
 
