@@ -56,7 +56,7 @@ func unrecordable(what string, err error) *model.Error {
 // that is sensitive or derives from a secret, or a stack output built from one. Values copied from
 // the config's own files are exempt.
 func (p *Plan) checkSealing() error {
-	if p.plainSecrets || p.seals || p.schemas == nil {
+	if p.plainSecrets || p.seals || p.SecretsSkipped || p.schemas == nil {
 		return nil
 	}
 	for i := range p.Changes {

@@ -55,7 +55,7 @@ func (p *Plan) checkPoliciesEvaluated() error {
 // checkSecretProvider returns an error if the config uses a secret and there is no secret provider.
 // Unchanged nodes count too, since their secrets may have rotated. Deleted nodes do not (EX-17).
 func (p *Plan) checkSecretProvider() error {
-	if p.resolve != nil || p.Compilation == nil {
+	if p.resolve != nil || p.SecretsSkipped || p.Compilation == nil {
 		return nil
 	}
 	for i := range p.Changes {
