@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
+	"github.com/atlantide-org/atlantide-operator/providers/aws/awstest"
 )
 
 // walkthrough is the config of the documents in the variant that they build (GR-4a).
@@ -49,6 +50,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(asCommand) != "" {
 		main()
 	}
+	awstest.Isolate()
 	os.Exit(devenv.Main(m, devenv.WithPostgres))
 }
 

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -13,6 +15,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state/postgres"
 	"github.com/atlantide-org/atlantide-operator/engine/state/statetest"
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
+	"github.com/atlantide-org/atlantide-operator/providers/aws/awstest"
 )
 
 // operatorProject enters a project on an operator's database, and returns the operator's store.
@@ -69,4 +72,40 @@ func TestOnlyTheOperatorsKeySealsForAStack(t *testing.T) {
 	g.Expect(key.Make()).Error().To(MatchError(ContainSubstring("operator's sealing key")))
 	key.id = ring.IDs()[0]
 	g.Expect(key.Make()).NotTo(BeNil())
+}
+
+func TestImportFromOneStackIntoAnother(t *testing.T) {
+	g := NewWithT(t)
+	cloud := awstest.New(t)
+	operator, first, second := operatorProject(t, "aws_endpoint = '"+cloud.URL+"'\n"), uuid.NewString(), uuid.NewString()
+	g.Expect(operator.EnsurePartition(t.Context(), first, "team", "first")).To(Succeed())
+	g.Expect(operator.EnsurePartition(t.Context(), second, "team", "second")).To(Succeed())
+	write(t, "main.py", "from atlantide.providers.aws import SnsTopic\nSnsTopic('t', name='news', region='eu-west-1')\n")
+	byHand := func(operation, parameters string) {
+		g.Expect(cloud.Do(t.Context(), "eu-west-1", awstest.Call{Name: operation, Body: parameters})).Error().NotTo(HaveOccurred())
+	}
+	tag := func(n int, key, value string) string {
+		return fmt.Sprintf("&Tags.member.%d.Key=%s&Tags.member.%[1]d.Value=%[3]s", n, key, value)
+	}
+	const id = "default:aws.SnsTopic:t"
+	byHand("sns.CreateTopic", "Name=news"+tag(1, "team", "a")+tag(2, "atlantide:node", id)+tag(3, "atlantide:owner", "cluster/team/"+first))
+
+	wantCommand(t, "import * --stack team/first", exitError, "drifted")
+	wantCommand(t, "import * --stack team/first --default-tag team=a", exitOK, "1 adopted")
+	wantCommand(t, "import * --stack team/second --default-tag team=a", exitError, "of Stack team/first")
+	wantCommand(t, "import * --state own.db --allow-drift --dry-run", exitOK, `warning: it is marked as owned by "cluster/team/`)
+	statetest.EndPartition(t, operator, first, 1, state.EndedOrphaned)
+	wantCommand(t, "import * --stack team/second --default-tag team=a", exitOK, "1 adopted")
+	wantCommand(t, "refresh --stack team/second", exitOK, "no drift")
+
+	snapshot, err := operator.Load(t.Context(), second)
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(snapshot.InstallationID).To(BeEmpty())
+	byHand("sns.TagResource", fmt.Sprint("ResourceArn=", snapshot.Rows[id].Outputs["arn"], tag(1, "team", "b")))
+	wantCommand(t, "refresh --write --stack team/second", exitOK, "1 drifted (state updated)")
+
+	settings, err := os.ReadFile("atlantide.toml")
+	g.Expect(err).NotTo(HaveOccurred())
+	write(t, "atlantide.toml", strings.Replace(string(settings), cloud.URL, awstest.New(t).URL, 1))
+	wantCommand(t, "refresh --write --prune --stack team/second", exitError, "made in account "+snapshot.Rows[id].Account)
 }
