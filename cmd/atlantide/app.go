@@ -6,8 +6,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 )
 
-// app wires together what the commands of one invocation share. A command with several steps is
-// a type of its own that embeds it; a function that only prints takes the console.
+// app holds the dependencies that commands share. A command with several steps is a type that embeds it.
 type app struct {
 	*terminal.Console
 

@@ -14,7 +14,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// applyCommand is apply, and deploy, which is the apply of an artifact.
+// applyCommand implements apply and deploy. Deploy is an apply of an artifact.
 type applyCommand struct {
 	*app
 
@@ -50,7 +50,7 @@ func newApply(a *app) *cobra.Command {
 	return cmd
 }
 
-// register adds what both commands take.
+// register adds the flags that apply and deploy share.
 func (c *applyCommand) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.BoolVar(&c.dryRun, "dry-run", false, "end after the plan")
@@ -111,7 +111,8 @@ func (c *applyCommand) applyIn(ctx context.Context, w *workspace, e *evaluated) 
 	return c.execute(ctx, w, at, p)
 }
 
-// load is what the command runs; of a deploy it is an artifact, whatever its name.
+// load opens the workspace and loads the config or artifact. For deploy the argument is always an
+// artifact, whatever its suffix.
 func (c *applyCommand) load(cmd *cobra.Command, args []string) (*workspace, *evaluated, error) {
 	if !c.isDeploy {
 		return c.projects.load(cmd, &c.config, args)
@@ -128,7 +129,7 @@ func (c *applyCommand) load(cmd *cobra.Command, args []string) (*workspace, *eva
 	return w, e, nil
 }
 
-// beforeRun shows the plan and reports whether that is all there is to do.
+// beforeRun prints the plan and asks for confirmation. done is true if the command ends without a run.
 func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, err error) {
 	nothing := p.Refused == nil && !p.Runs()
 	var drifted error
@@ -139,7 +140,7 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 		if drifted != nil {
 			return false, drifted
 		}
-		// A deploy reports also that there was nothing to do.
+		// A deploy prints a run report even if there is nothing to do.
 		if p.Refused != nil || c.dryRun || nothing && !c.isDeploy {
 			if err := c.printNotApplied(p); err != nil {
 				return false, err
@@ -176,7 +177,7 @@ func (c *applyCommand) beforeRun(ctx context.Context, p *planned) (done bool, er
 	return false, c.run.ask(ctx, c.Console, question)
 }
 
-// printNothingLeft is what is told when somebody else did meanwhile what was planned.
+// printNothingLeft reports that another run has made the planned changes in the meantime.
 func (c *applyCommand) printNothingLeft(p *planned) error {
 	if c.format.json {
 		return c.printNotApplied(p)

@@ -14,7 +14,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 )
 
-// defaultArtifact is what build writes unless it is told another name.
+// defaultArtifact is the default of --output.
 const defaultArtifact = "out.atlas"
 
 func newBuild(a *app) *cobra.Command {
@@ -55,7 +55,7 @@ func newBuild(a *app) *cobra.Command {
 	return cmd
 }
 
-// build writes the artifact of a config. Nothing is written unless all of it can be.
+// build writes the artifact of a config atomically.
 func (w *workspace) build(e *evaluated, to string) (*report.ArtifactFile, error) {
 	file, err := outfile.New(w.Project, "the artifact", to, e.Config)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// completionShells are those that a completion script can be written for.
+// completionShells are the shells that have a completion script.
 var completionShells = []string{"bash", "fish", "powershell", "zsh"}
 
 func newCompletion(con *terminal.Console) *cobra.Command {
@@ -44,7 +44,7 @@ func showCompletion(con *terminal.Console, root *cobra.Command) error {
 	return writeCompletion(con, root, shell)
 }
 
-// writeCompletion prints the script that completes command lines in one of the shells.
+// writeCompletion prints the completion script for one of completionShells.
 func writeCompletion(con *terminal.Console, root *cobra.Command, shell string) error {
 	switch shell {
 	case "bash":
@@ -64,6 +64,6 @@ func completeFrom(cmd *cobra.Command, flag string, values func() []string) {
 		return values(), cobra.ShellCompDirectiveNoFileComp
 	})
 	if err != nil {
-		panic(err) // the flag is not declared: the command line itself is wrong
+		panic(err) // a programming error: the flag is not declared
 	}
 }

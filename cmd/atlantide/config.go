@@ -20,7 +20,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// configFlags are those of every command that evaluates a config (cli.md 6).
+// configFlags are the flags of every command that evaluates a config (cli.md 6).
 type configFlags struct {
 	vars, varFiles, envs []string
 	strictInputs         bool
@@ -38,13 +38,13 @@ func (o *configFlags) register(cmd *cobra.Command) {
 	flags.StringVar(&o.fuel, "fuel", "", "evaluate at most `N` steps, 1 to 100000000 (default [lang] fuel, else 5000000)")
 }
 
-// names are the flags.
+// names lists the flags that register adds.
 func (o *configFlags) names() []string {
 	return []string{"var", "var-file", "strict-inputs", "env", "fuel", "default-tag"}
 }
 
-// fuelLimit is the budget: the flag, the project file, or 0 for the default. What the file
-// says must be right even where the flag beats it.
+// fuelLimit returns the step budget: from the flag, else the project file, else 0 for the default. An
+// invalid value in the file is an error even if the flag overrides it.
 func (o *configFlags) fuelLimit(p *project.Project, flags *pflag.FlagSet) (int64, error) {
 	fuel, err := p.Fuel()
 	if err != nil || !flags.Changed("fuel") {
@@ -57,16 +57,16 @@ func (o *configFlags) fuelLimit(p *project.Project, flags *pflag.FlagSet) (int64
 	return fuel, nil
 }
 
-// evaluated is a config, or what was built from one, with what came out of it.
+// evaluated is a compiled config or a loaded artifact.
 type evaluated struct {
 	*ir.Compilation
 
-	Config   string             // as it is shown
-	Warnings []model.Diagnostic // of the evaluation, then of the inputs
+	Config   string             // the file name as it is shown
+	Warnings []model.Diagnostic // from the evaluation, then about the inputs
 }
 
-// evaluate reads and compiles the config of a command; given is its argument, "" for the
-// project file's. Files in errors and warnings are named from the working directory.
+// evaluate reads and compiles the given config, or the project's if given is empty. File names in
+// errors and warnings are relative to the working directory.
 func (w *workspace) evaluate(ctx context.Context, o *configFlags, flags *pflag.FlagSet, given string) (*evaluated, error) {
 	fuel, err := o.fuelLimit(w.Project, flags)
 	if err != nil {
@@ -97,7 +97,7 @@ func (w *workspace) evaluate(ctx context.Context, o *configFlags, flags *pflag.F
 	return &evaluated{Compilation: compilation, Config: config.Name, Warnings: slices.Concat(warnings, unread, inputs.Mistyped(compilation.Inputs, compilation.InputTypes))}, nil
 }
 
-// hintRepeatedEnv says how several environments are given, to somebody who gave them as one.
+// hintRepeatedEnv adds a hint to the error of a user who passed --env a comma-separated list.
 func hintRepeatedEnv(err error, envs []string) error {
 	e, ok := errors.AsType[*model.Error](err)
 	if !ok {
@@ -111,7 +111,7 @@ func hintRepeatedEnv(err error, envs []string) error {
 	return e
 }
 
-// diagnosticsError is the first diagnostic as an error, with the others as what failed beside it.
+// diagnosticsError turns the first diagnostic into an error and attaches the others as AlsoFailed.
 func diagnosticsError(list []model.Diagnostic) error {
 	var all []*model.Error
 	for _, d := range list {
@@ -121,8 +121,7 @@ func diagnosticsError(list []model.Diagnostic) error {
 	return all[0]
 }
 
-// configArgument is the one of a command, "" without one; an empty one is none that names a
-// file.
+// configArgument returns the optional CONFIG argument, or "" without one. An empty argument is an error.
 func configArgument(args []string) (string, error) {
 	switch {
 	case len(args) == 0:
@@ -133,11 +132,10 @@ func configArgument(args []string) (string, error) {
 	return args[0], nil
 }
 
-// artifactSuffix is how the name of an argument that is an artifact ends.
+// artifactSuffix distinguishes an artifact from a config on the command line.
 const artifactSuffix = ".atlas"
 
-// load opens the workspace and evaluates what a command names. The caller closes the
-// workspace.
+// load opens the workspace and loads the config or artifact in args. The caller closes the workspace.
 func (o *projectOpener) load(cmd *cobra.Command, config *configFlags, args []string) (*workspace, *evaluated, error) {
 	given, err := configArgument(args)
 	if err != nil {
@@ -155,7 +153,7 @@ func (o *projectOpener) load(cmd *cobra.Command, config *configFlags, args []str
 	return w, e, nil
 }
 
-// load is what a command plans: a config, or an artifact, which was evaluated already.
+// load evaluates a config or, depending on the suffix, reads an artifact.
 func (w *workspace) load(ctx context.Context, o *configFlags, flags *pflag.FlagSet, given string) (*evaluated, error) {
 	if !strings.HasSuffix(strings.ToLower(given), artifactSuffix) {
 		return w.evaluate(ctx, o, flags, given)
@@ -168,7 +166,7 @@ func (w *workspace) load(ctx context.Context, o *configFlags, flags *pflag.FlagS
 	return w.artifact(given)
 }
 
-// artifact is what was built, verified.
+// artifact reads and verifies an artifact.
 func (w *workspace) artifact(name string) (*evaluated, error) {
 	data, err := w.readArtifact(name)
 	if err != nil {
@@ -178,7 +176,7 @@ func (w *workspace) artifact(name string) (*evaluated, error) {
 	if err != nil {
 		return nil, artifactError(name, err)
 	}
-	compilation.Source = w.tree // an artifact holds no file of the config
+	compilation.Source = w.tree // an artifact does not contain source files
 	return &evaluated{Compilation: compilation, Config: name}, nil
 }
 
@@ -189,7 +187,7 @@ func (w *workspace) readArtifact(name string) ([]byte, error) {
 	return w.Read("the artifact", name, ir.DefaultArtifactBytes)
 }
 
-// artifactError names the file that an error is about.
+// artifactError adds the artifact's file name to an error.
 func artifactError(name string, err error) error {
 	e, ok := errors.AsType[*model.Error](err)
 	if !ok {

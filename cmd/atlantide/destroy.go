@@ -15,7 +15,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// destroyCommand deletes from state alone.
+// destroyCommand deletes the recorded resources. It needs the state only, no config.
 type destroyCommand struct {
 	*app
 
@@ -86,7 +86,7 @@ func (c *destroyCommand) destroy(ctx context.Context) error {
 	return c.execute(ctx, w, at, p)
 }
 
-// preview shows what would be deleted; nil where that is nothing.
+// preview plans the destroy and prints the plan. It returns nil if the state is empty.
 func (c *destroyCommand) preview(ctx context.Context, w *workspace, at *target) (*planned, error) {
 	snapshot, err := at.Load(ctx)
 	if err != nil {

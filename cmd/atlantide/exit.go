@@ -22,13 +22,13 @@ const (
 	exitError       = 1
 	exitPending     = 2 // with --detailed-exitcode
 	exitInterrupted = 130
-	exitBrokenPipe  = 141 // as a process has that SIGPIPE ended
+	exitBrokenPipe  = 141 // what a shell reports after SIGPIPE
 )
 
-// errBrokenPipe ends a command whose output nobody reads any more.
+// errBrokenPipe cancels a command whose output pipe was closed.
 var errBrokenPipe = errors.New("the reader of the output has left")
 
-// silentError ends a command that has told all there is to tell with an exit code.
+// silentError is the exit code of a command that has nothing more to print.
 type silentError int
 
 func (e silentError) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
@@ -44,7 +44,7 @@ func alreadyPrinted(ctx context.Context, err error) error {
 	return silentError(exitError)
 }
 
-// fail tells an error in the form that was asked for and is the exit code.
+// fail prints an error in the requested format and returns the exit code.
 func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err error) int {
 	if errors.Is(err, errVersion) {
 		_, err := a.Out.Write([]byte("atlantide " + version.String() + "\n"))
@@ -53,7 +53,7 @@ func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err e
 		}
 	}
 	if errors.Is(err, syscall.EPIPE) || !a.runs.writes && errors.Is(context.Cause(ctx), errBrokenPipe) {
-		return exitBrokenPipe // as "plan | head" expects it
+		return exitBrokenPipe // silently, for "plan | head"
 	}
 	code := exitError
 	if ctx.Err() != nil {
@@ -64,7 +64,7 @@ func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err e
 		diagnostic.PrintError(a.Err, printErr)
 	}
 	if usage, ok := errors.AsType[*usageError](err); ok {
-		_, _ = a.Err.Write([]byte(shortUsage(usage.cmd))) // nobody is left to tell
+		_, _ = a.Err.Write([]byte(shortUsage(usage.cmd))) // a failure of stderr cannot be reported
 	}
 	if a.globals.debug {
 		diagnostic.PrintTrace(a.Err, err)
@@ -72,7 +72,7 @@ func (a *app) fail(ctx context.Context, cmd *cobra.Command, args []string, err e
 	return code
 }
 
-// printError writes an error. Its own error is that it could not be written.
+// printError prints err in the given format. It returns an error only if printing fails.
 func printError(con *terminal.Console, format string, err error) error {
 	switch format {
 	case formatJSON:

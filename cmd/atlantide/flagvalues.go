@@ -11,8 +11,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// nonEmptyValue is the text of a flag that means something else by its absence: an empty one,
-// as an unset variable of a script gives it, is refused.
+// nonEmptyValue is a string flag that refuses an empty value. An unset variable in a script must not
+// silently select the default.
 type nonEmptyValue struct{ text *string }
 
 func (n nonEmptyValue) Type() string { return "string" }
@@ -32,7 +32,7 @@ func (n nonEmptyValue) Set(text string) error {
 	return nil
 }
 
-// negatedValue is the flag that takes back what another one says; the last one counts.
+// negatedValue is the --no-NAME form of a boolean flag. The last one on the command line wins.
 type negatedValue struct{ flag *bool }
 
 func (n negatedValue) String() string { return strconv.FormatBool(n.flag == nil || !*n.flag) }
@@ -47,7 +47,7 @@ func (n negatedValue) Set(text string) error {
 	return err
 }
 
-// registerNegatable registers a flag and the one that takes it back.
+// registerNegatable adds --NAME and --no-NAME, with the usage texts on and off.
 func registerNegatable(cmd *cobra.Command, flag *bool, name, on, off string) {
 	flags := cmd.Flags()
 	flags.BoolVar(flag, name, *flag, on)
@@ -55,7 +55,7 @@ func registerNegatable(cmd *cobra.Command, flag *bool, name, on, off string) {
 	flags.Lookup("no-" + name).NoOptDefVal = "true"
 }
 
-// notOneOf refuses the value of an option.
+// notOneOf returns the error for a value that an option does not allow.
 func notOneOf(option, value string, allowed []string) error {
 	return model.Errorf(model.AtlantideError, model.ClassUser, "%s '%s' is not one of: %s", option, sourcetree.Shown(value), strings.Join(allowed, ", "))
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// The forms in which a command tells what it found.
+// Output formats.
 const (
 	formatText   = "text"
 	formatJSON   = "json"
@@ -19,8 +19,8 @@ const (
 	formatSARIF  = "sarif"
 )
 
-// formatFlags are --format and its short form --json. Their names are fixed: an error is
-// told in the form that was asked for even where no command got to run.
+// formatFlags are --format and its shorthand --json. requestedFormat depends on these names to print
+// an error in the right format even if no command ran.
 type formatFlags struct {
 	json    bool
 	format  string
@@ -34,12 +34,12 @@ func (f *formatFlags) register(cmd *cobra.Command, allowed ...string) {
 	completeFrom(cmd, "format", func() []string { return allowed })
 }
 
-// registerJSON is for a command that has two forms, text and JSON.
+// registerJSON adds only --json, for a command whose formats are text and JSON.
 func (f *formatFlags) registerJSON(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON document")
 }
 
-// chosen is the form of the result.
+// chosen validates the flags and returns the selected format.
 func (f *formatFlags) chosen(flags *pflag.FlagSet) (string, error) {
 	format := strings.ToLower(f.format)
 	switch {
@@ -53,8 +53,8 @@ func (f *formatFlags) chosen(flags *pflag.FlagSet) (string, error) {
 	return formatJSON, nil
 }
 
-// requestedFormat is the form of an error: what the command's flags say or, where the
-// command line could not be read to its end, what stands on it.
+// requestedFormat returns the format in which to print an error. It is taken from the parsed flags or,
+// after a usage error, from the raw arguments.
 func requestedFormat(cmd *cobra.Command, args []string, err error) string {
 	flags := cmd.Flags()
 	if on, err := flags.GetBool("json"); err == nil && on {
@@ -73,7 +73,7 @@ func requestedFormat(cmd *cobra.Command, args []string, err error) string {
 	return formatText
 }
 
-// formatIn looks a form up in arguments that no flag set could read.
+// formatIn searches unparsed arguments for --json or --format.
 func formatIn(args []string) string {
 	for i, arg := range args {
 		switch {

@@ -19,7 +19,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// The forms of a graph.
+// Graph formats.
 const (
 	graphMermaid = "mermaid"
 	graphDOT     = "dot"
@@ -81,7 +81,7 @@ func newGraph(a *app) *cobra.Command {
 	return cmd
 }
 
-// rendering turns a graph into what is printed, a line end behind the last line included.
+// rendering renders a graph, including the final newline.
 type rendering func(ctx context.Context, g *graph.Graph, marks map[string]graph.Mark) ([]byte, error)
 
 var renderings = map[string]rendering{
@@ -102,7 +102,7 @@ func (w *workspace) render(ctx context.Context, e *evaluated, marks map[string]g
 	return render(ctx, g, marks)
 }
 
-// planMarks are what a plan would do. Of a plan that is refused they come beside the error.
+// planMarks returns the planned action of each node. For a refused plan it returns both marks and error.
 func planMarks(ctx context.Context, a *app, w *workspace, e *evaluated, stateOptions *stateFlags) (map[string]graph.Mark, error) {
 	at, err := a.states.target(ctx, w.Project, stateOptions, a.Err)
 	if err != nil {
@@ -116,7 +116,7 @@ func planMarks(ctx context.Context, a *app, w *workspace, e *evaluated, stateOpt
 	return engine.Marks(p.Plan), p.Refused
 }
 
-// writeGraph prints a text, or puts it into the file that was asked for.
+// writeGraph prints the rendered graph or writes it to a file.
 func writeGraph(con *terminal.Console, w *workspace, e *evaluated, text []byte, to string, toFile bool) error {
 	if !toFile {
 		_, err := con.Out.Write(text)

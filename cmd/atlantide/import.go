@@ -14,7 +14,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// importCommand takes resources that exist into the state.
+// importCommand records existing resources in the state.
 type importCommand struct {
 	*app
 
@@ -58,7 +58,7 @@ func newImport(a *app) *cobra.Command {
 	return cmd
 }
 
-// parseArgs reads the arguments.
+// parseArgs reads NODE_ID and EXTERNAL_ID.
 func (c *importCommand) parseArgs(args []string) error {
 	for i, to := range []*string{&c.node, &c.external} {
 		if i >= len(args) {
@@ -135,7 +135,7 @@ func (c *importCommand) importInto(ctx context.Context, w *workspace, e *evaluat
 	return failed
 }
 
-// listImportable tells what could be imported.
+// listImportable prints the nodes that the config declares and the state does not record.
 func (c *importCommand) listImportable(ctx context.Context, w *workspace, at *target, e *evaluated, request engine.ImportRequest) error {
 	snapshot, err := at.Load(ctx)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/logtext"
 )
 
-// What --log-level and --log-format take.
+// Values of --log-level and --log-format.
 var (
 	logLevels  = []string{"debug", "info", "warning", "error"}
 	logFormats = []string{"text", "json"}
@@ -20,17 +20,16 @@ var (
 
 var zapLevels = []zapcore.Level{zapcore.DebugLevel, zapcore.InfoLevel, zapcore.WarnLevel, zapcore.ErrorLevel}
 
-// logger writes to stderr what happens beside a command's result (cli.md 18). It never
-// gets the value of an input.
+// logger writes the log to stderr (cli.md 18). Input values must never be logged.
 type logger struct {
 	*zap.Logger
 	w io.Writer
 }
 
-// newLogger is silent until it is configured.
+// newLogger returns a logger that discards everything until it is configured.
 func newLogger(w io.Writer) *logger { return &logger{Logger: zap.NewNop(), w: w} }
 
-// configure sets what is logged from now on; source is where the level came from.
+// configure sets the level and format. source is the flag or variable that the level came from.
 func (l *logger) configure(level, source, format string) error {
 	if level == "" && source == envLogLevel {
 		level = "warning"

@@ -14,8 +14,8 @@ import (
 	_ "github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/firstgc" // tunes the collector for a short process
 )
 
-// minProcs is the least GOMAXPROCS. A goroutine in a short fsync keeps its processor, so that with
-// two of them the files of a run are written almost one by one. The environment's setting wins.
+// minProcs is the minimum GOMAXPROCS, unless the environment sets one. A goroutine keeps its processor
+// during a short fsync, so with two processors a run would write its files almost serially.
 const minProcs = 8
 
 func main() {
@@ -24,12 +24,12 @@ func main() {
 	}
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
-	if !signal.Ignored(syscall.SIGHUP) { // as nohup has it
+	if !signal.Ignored(syscall.SIGHUP) { // respect nohup
 		signal.Notify(signals, syscall.SIGHUP)
 	}
 	ctx, cancel := context.WithCancelCause(context.Background())
 	go handleInterrupts(signals, func() { cancel(nil) }, os.Stderr, os.Exit)
-	// A write to a pipe without a reader would end the process at once, in the middle of a run.
+	// By default SIGPIPE would kill the process in the middle of a run.
 	brokenPipe := make(chan os.Signal, 1)
 	signal.Notify(brokenPipe, syscall.SIGPIPE)
 	go func() {
@@ -41,8 +41,8 @@ func main() {
 	os.Exit(code)
 }
 
-// handleInterrupts ends the command on the first signal, which may take a while: what a run did
-// is undone and recorded. The second one ends the process at once (EX-36).
+// handleInterrupts cancels the command on the first signal; a run then needs time to roll back and
+// record that. The second signal exits immediately (EX-36).
 func handleInterrupts(signals <-chan os.Signal, cancel context.CancelFunc, stderr io.Writer, exit func(int)) {
 	<-signals
 	fmt.Fprintln(stderr, "interrupted: stopping; a second interrupt leaves at once")
@@ -52,7 +52,7 @@ func handleInterrupts(signals <-chan os.Signal, cancel context.CancelFunc, stder
 	exit(exitInterrupted)
 }
 
-// run is the whole command with its exit code.
+// run executes a command line and returns its exit code.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	a := newApp(stdin, stdout, stderr)
 	args = expandVarFlag(args)
@@ -71,7 +71,7 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	return a.fail(ctx, cmd, args, err)
 }
 
-// expandVarFlag writes the documented short form "-var" as the long flag that it is.
+// expandVarFlag rewrites the documented "-var" to "--var", which the flag parser understands.
 func expandVarFlag(args []string) []string {
 	out := make([]string, len(args))
 	for i, arg := range args {

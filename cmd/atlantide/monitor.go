@@ -35,10 +35,10 @@ type runMonitor struct {
 	writes bool
 }
 
-// interrupted is how an interrupt is told that ended a command in the middle. A run says
-// itself what it undid, and a failure of its own stays what it is.
+// interrupted turns a cancellation into an InterruptedRunError. Other errors stay as they are, as does
+// a run's own report of what it rolled back.
 func (m *runMonitor) interrupted(err error) error {
-	waited := !m.writes && errors.Is(err, state.ErrUnavailable) // which says nothing once it was cut short
+	waited := !m.writes && errors.Is(err, state.ErrUnavailable) // the interrupt may be why the store seemed unavailable
 	if model.IsKind(err, model.InterruptedRunError) || !waited && !errors.Is(err, context.Canceled) {
 		return err
 	}
@@ -58,8 +58,7 @@ func (m *runMonitor) stateEngine(p *project.Project, settings project.State) (*e
 	return e, m.configure(e, p, settings, 0)
 }
 
-// configure gives an engine what a project says of its runs. parallelism beats the project's,
-// unless it is 0.
+// configure applies the project's run settings to an engine. A non-zero parallelism overrides the project's.
 func (m *runMonitor) configure(e *engine.Engine, p *project.Project, settings project.State, parallelism int) error {
 	of, err := p.Parallelism()
 	if err != nil {
@@ -79,7 +78,7 @@ func (m *runMonitor) configure(e *engine.Engine, p *project.Project, settings pr
 	return nil
 }
 
-// watch shows how far the runs of an engine are, beside what is logged of them.
+// watch adds a progress line to the logging of the engine's events.
 func (m *runMonitor) watch(e *engine.Engine, p *plan.Plan) {
 	pending := 0
 	for i := range p.Changes {

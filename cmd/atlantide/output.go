@@ -18,7 +18,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// outputCommand prints what the state records of outputs.
+// outputCommand prints the recorded outputs.
 type outputCommand struct {
 	*app
 
@@ -43,7 +43,7 @@ func newOutput(a *app) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			err := c.output(cmd.Context(), cmd.Flags(), args)
 			if err != nil && strings.EqualFold(c.format.format, formatGitHub) {
-				// Beside a result in this form, which goes into a file, an error is for people.
+				// In this format stdout is redirected to a file, so print the error as text.
 				if unset := cmd.Flags().Set("format", formatText); unset != nil {
 					return unset
 				}
@@ -112,8 +112,8 @@ func (c *outputCommand) output(ctx context.Context, flags *pflag.FlagSet, args [
 	return err
 }
 
-// selected are the keys that are meant, sorted. An output that is asked for by its name and
-// is not there, or is not the only one of it, is an error (cli.md 11).
+// selected returns the sorted keys that NAME and --stack select. An unknown or ambiguous NAME is an
+// error (cli.md 11).
 func (c *outputCommand) selected(outputs map[string]state.Output) ([]string, error) {
 	all := slices.Sorted(maps.Keys(outputs))
 	if c.name == "" {
@@ -142,7 +142,7 @@ func (c *outputCommand) selected(outputs map[string]state.Output) ([]string, err
 		sourcetree.Shown(c.name), model.Listed(found, ", "))
 }
 
-// unknown is the error of a name that nothing has.
+// unknown returns the error for a NAME that matches no output.
 func (c *outputCommand) unknown(keys []string) error {
 	wanted := sourcetree.Shown(c.name)
 	if c.stack != "" {
@@ -160,13 +160,13 @@ func (c *outputCommand) unknown(keys []string) error {
 	return err
 }
 
-// The parts of the key of an output.
+// The key of an output is STACK:NAME.
 
 func stackOfOutput(key string) string { return key[:max(0, strings.LastIndexByte(key, ':'))] }
 
 func nameOfOutput(key string) string { return key[strings.LastIndexByte(key, ':')+1:] }
 
-// values opens what is to be shown. Keys are looked for only where something is sealed.
+// values returns the selected outputs, redacted or unsealed. The install key is read only to unseal a value.
 func (c *outputCommand) values(p *project.Project, at *target, outputs map[string]state.Output, keys []string) ([]report.Output, error) {
 	shown := make([]report.Output, len(keys))
 	for i, key := range keys {
@@ -191,8 +191,7 @@ func (c *outputCommand) values(p *project.Project, at *target, outputs map[strin
 	return shown, nil
 }
 
-// printOutputs prints all of a list, or the bare value of the one that was asked for: what
-// reads it gets it as it is.
+// printOutputs prints the list of outputs or, with NAME, the unquoted value for use in a pipe.
 func (c *outputCommand) printOutputs(recorded []report.Output, all map[string]state.Output) error {
 	if c.name != "" {
 		text, err := recorded[0].Bare()

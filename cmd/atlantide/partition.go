@@ -30,7 +30,7 @@ func (t *target) choosePartition(ctx context.Context, stack string) error {
 	case len(found) == 0:
 		all, err := t.store.StackPartitions(ctx, "", maxListedStacks+1)
 		return cmp.Or(err, t.refuseWithStacks(fmt.Sprintf("has no Stack %+.320q", stack), all, "--stack takes NAMESPACE/NAME, or the id of a partition"))
-	case len(found) > 1 && (found[0].Ended != "" || found[1].Ended == ""): // a single live one comes before its orphans
+	case len(found) > 1 && (found[0].Ended != "" || found[1].Ended == ""): // a single live partition wins over orphaned ones
 		return t.refuseWithStacks("has several partitions of that name", found, "give --stack the id of one")
 	}
 	t.Partition, t.Label = found[0].ID, t.Label+", Stack "+stackText(&found[0])
@@ -38,7 +38,7 @@ func (t *target) choosePartition(ctx context.Context, stack string) error {
 	return nil
 }
 
-// refuseOperatorState is nil if there are no Stacks, or the command line uses the store as well.
+// refuseOperatorState returns an error if the store has Stacks and the command line has never used it.
 func (t *target) refuseOperatorState(ctx context.Context, stacks []state.Partition) error {
 	if len(stacks) == 0 {
 		return nil

@@ -10,14 +10,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// planFlags are those of every command that plans (cli.md 6).
+// planFlags are the flags of every command that plans (cli.md 6).
 type planFlags struct {
 	targets, replace []string
 	secrets          string
-	onFailure        string // of a run of the plan
+	onFailure        string // the failure mode of the run
 }
 
-// What --secrets takes.
+// Values of --secrets.
 const (
 	secretsCheck = "check"
 	secretsSkip  = "skip"
@@ -30,13 +30,13 @@ func (o *planFlags) register(cmd *cobra.Command) {
 	completeFrom(cmd, "secrets", func() []string { return []string{secretsCheck, secretsSkip} })
 }
 
-// registerOnFailure registers the failure mode, which is a part of the digest.
+// registerOnFailure adds --on-failure. plan needs it too, because it is part of the digest.
 func (o *planFlags) registerOnFailure(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.onFailure, "on-failure", plan.OnFailureRollback, "when something fails, undo what was done (`MODE` rollback), or leave it (halt)")
 	completeFrom(cmd, "on-failure", func() []string { return []string{plan.OnFailureRollback, plan.OnFailureHalt} })
 }
 
-// registerSelection registers what selects of a config.
+// registerSelection adds --target and --replace.
 func (o *planFlags) registerSelection(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringArrayVarP(&o.targets, "target", "t", nil, "plan only what `PATTERN` matches, and all that it depends on; repeatable")
@@ -53,7 +53,7 @@ func (o *planFlags) check() error {
 	return nil
 }
 
-// planView is how much of a plan is told.
+// planView holds the flags that control how much of a plan is shown.
 type planView struct {
 	diff          string
 	showUnchanged bool
@@ -80,7 +80,7 @@ func (v *planView) check(asJSON bool) error {
 	return nil
 }
 
-// detail is what was asked for, or what the screen has room for.
+// detail returns the value of --diff, which defaults to full on a terminal and short elsewhere.
 func (v *planView) detail(s terminal.Screen) plan.Detail {
 	switch {
 	case v.diff != "":

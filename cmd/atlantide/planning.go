@@ -24,8 +24,8 @@ type planned struct {
 	session *secrets.Session // nil if secrets were skipped
 }
 
-// plan compares with what is recorded at a target. A plan that was refused says so; where
-// none could be made there is an error.
+// plan compares a config with the state. It returns an error only if no plan could be made; a plan
+// that must not run has Refused set.
 func (w *workspace) plan(ctx context.Context, e *evaluated, o *planFlags, at *target) (*planned, error) {
 	snapshot, err := at.loadForPlan(ctx)
 	if err != nil {
@@ -72,8 +72,8 @@ func (w *workspace) plan(ctx context.Context, e *evaluated, o *planFlags, at *ta
 	return result, nil
 }
 
-// policyError is the error of a plan that a mandatory policy objects to, nil for any other; a
-// denial beats pending changes (cli.md 9). The plan says what each of them objects to.
+// policyError returns an error if a mandatory policy denies the plan. Its exit code takes precedence
+// over that of pending changes (cli.md 9). The violations themselves are printed with the plan.
 func policyError(p *plan.Plan) error {
 	if !p.Blocked {
 		return nil
@@ -89,7 +89,7 @@ func policyError(p *plan.Plan) error {
 	return err
 }
 
-// exit is how a plan that was shown, and not refused, ends the command (cli.md 9).
+// exit implements --detailed-exitcode for a plan that was not refused (cli.md 9).
 func (p *planned) exit(detailed bool) error {
 	if detailed && p.HasChanges() {
 		return silentError(exitPending)
@@ -99,8 +99,8 @@ func (p *planned) exit(detailed bool) error {
 
 var digestPattern = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
-// checkDigest refuses another plan than the one of a digest before anybody is asked; it is
-// compared again under the lock. look is the command that shows the plan.
+// checkDigest implements --expect before the user is asked; the engine checks again under the lock.
+// showCommand is suggested in the error as the way to see the plan.
 func (p *planned) checkDigest(digest, showCommand string) error {
 	if digest == "" {
 		return nil

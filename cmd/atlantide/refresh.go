@@ -17,7 +17,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// refreshCommand reads what the state records and compares.
+// refreshCommand compares the recorded resources with the real ones.
 type refreshCommand struct {
 	*app
 
@@ -114,8 +114,7 @@ func (c *refreshCommand) refreshIn(ctx context.Context, w *workspace) error {
 	return err
 }
 
-// read is what the providers find. What could not be read is the error; the rest stands
-// beside it.
+// read reads the resources. If some reads fail, it returns the other results together with the error.
 func (c *refreshCommand) read(ctx context.Context, w *workspace, at *target, snapshot *state.Snapshot) (*apply.Drift, error) {
 	if len(snapshot.Rows) == 0 {
 		return &apply.Drift{Nodes: []apply.NodeDrift{}}, nil

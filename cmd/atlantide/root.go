@@ -13,14 +13,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// Environment variables of global options; the option beats its variable.
+// Environment variables for global options. A flag overrides its variable.
 const (
 	envDebug    = "ATLANTIDE_DEBUG"
 	envProfile  = "ATLANTIDE_PROFILE"
 	envLogLevel = "ATLANTIDE_LOG_LEVEL"
 )
 
-// globalOptions stand before the command (cli.md 1).
+// globalOptions are the flags that come before the command name (cli.md 1).
 type globalOptions struct {
 	debug               bool
 	profile             string
@@ -71,7 +71,7 @@ func newRoot(a *app) *cobra.Command {
 func (g *globalOptions) register(root *cobra.Command) {
 	flags := root.Flags()
 	flags.SortFlags = false
-	flags.SetInterspersed(false) // what stands behind a word is the command's, even where the word is none
+	flags.SetInterspersed(false) // flags after the first word belong to the command, even an unknown one
 	flags.StringVarP(&g.profile, "profile", "P", "", "overlay [profile.`NAME`] of "+project.FileName+" (environment: "+envProfile+")")
 	flags.BoolVar(&g.debug, "debug", false, "after an error, print its chain of causes (environment: "+envDebug+")")
 	flags.StringVar(&g.logLevel, "log-level", "", "log to stderr from `LEVEL` on: debug, info, warning, error (default warning; environment: "+envLogLevel+")")
@@ -85,7 +85,7 @@ func (g *globalOptions) register(root *cobra.Command) {
 	completeFrom(root, "log-format", func() []string { return logFormats })
 }
 
-// applyGlobals takes the global options before a command runs.
+// applyGlobals fills in global options from the environment and configures the log.
 func (a *app) applyGlobals(cmd *cobra.Command, flags *pflag.FlagSet) error {
 	g := a.globals
 	if !flags.Changed("debug") {
@@ -108,17 +108,17 @@ func (a *app) applyGlobals(cmd *cobra.Command, flags *pflag.FlagSet) error {
 	return nil
 }
 
-// versionFlag ends the reading of the command line: what stands behind it is not read.
+// versionFlag stops flag parsing with errVersion, so that later arguments are ignored.
 type versionFlag struct{}
 
-// errVersion asks for the version.
+// errVersion signals --version.
 var errVersion = errors.New("version")
 
 func (versionFlag) String() string   { return "" }
 func (versionFlag) Type() string     { return "bool" }
 func (versionFlag) Set(string) error { return errVersion }
 
-// parseBool reads a flag of the environment.
+// parseBool parses a boolean environment variable.
 func parseBool(text string) (bool, error) {
 	switch strings.ToLower(text) {
 	case "1", "t", "true", "y", "yes", "on":

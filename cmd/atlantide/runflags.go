@@ -13,13 +13,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// runFlags are those of every command that runs a plan.
+// runFlags are the flags of every command that runs a plan.
 type runFlags struct {
 	confirmFlags
 
 	expect      string
 	parallelism string
-	limit       int // what parallelism says; 0 = not given
+	limit       int // parallelism, parsed by check; 0 if not given
 }
 
 func (f *runFlags) register(cmd *cobra.Command) {
@@ -45,8 +45,8 @@ func (f *runFlags) check() error {
 	return nil
 }
 
-// explainPlanDrift explains a plan that became another one between the question and the lock, to
-// somebody who expected none in particular.
+// explainPlanDrift adds a hint if the plan changed between the confirmation and the lock. With
+// --expect the error needs none.
 func (f *runFlags) explainPlanDrift(err error) error {
 	e, ok := errors.AsType[*model.Error](err)
 	if !ok || e.Kind != model.PlanDriftError || f.expect != "" {
@@ -57,14 +57,14 @@ func (f *runFlags) explainPlanDrift(err error) error {
 	return &hinted
 }
 
-// confirmFlags are those of every command that asks before it changes something.
+// confirmFlags holds --confirm, for commands that ask before they change something.
 type confirmFlags struct{ yes bool }
 
 func (f *confirmFlags) register(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&f.yes, "confirm", "y", false, "do not ask")
 }
 
-// canAsk is nil where the question can be put, or need not be (cli.md 7).
+// canAsk returns an error if a confirmation is needed and nobody can be asked (cli.md 7).
 func (f *confirmFlags) canAsk(con *terminal.Console, asJSON bool) error {
 	if f.yes {
 		return nil

@@ -17,7 +17,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/secrets"
 )
 
-// maxSecretBytes bounds what is read for a value; the store has a limit of its own.
+// maxSecretBytes limits a value read from standard input. The store has its own limit.
 const maxSecretBytes = 1 << 20
 
 func newSecret(a *app) *cobra.Command {
@@ -32,7 +32,7 @@ func newSecret(a *app) *cobra.Command {
 	return cmd
 }
 
-// secretFlags are those of every command about the store.
+// secretFlags are the flags that the secret commands share.
 type secretFlags struct{ state string }
 
 func (f *secretFlags) register(cmd *cobra.Command) {
@@ -40,7 +40,7 @@ func (f *secretFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.state, "state", "", "the store beside the local database `PATH`, unless "+project.FileName+" places it elsewhere")
 }
 
-// openKeyfile is the keyfile store of the working directory's project.
+// openKeyfile returns the project's encrypted secret store.
 func openKeyfile(a *app, f *secretFlags) (*secrets.Keyfile, error) {
 	p, err := a.projects.project()
 	if err != nil {
@@ -83,8 +83,8 @@ func newSecretSet(a *app) *cobra.Command {
 	return cmd
 }
 
-// secretValue is the one on the command line, or what is asked for or read. An empty value
-// that nobody wrote out is an accident.
+// secretValue takes the value from the arguments, a prompt or standard input. An empty value is
+// probably a mistake, so it is accepted only as an argument.
 func secretValue(ctx context.Context, con *terminal.Console, args []string) (secrets.Text, error) {
 	if len(args) > 1 {
 		return secrets.NewText(args[1]), nil
@@ -103,7 +103,7 @@ func secretValue(ctx context.Context, con *terminal.Console, args []string) (sec
 	return secrets.NewText(value), nil
 }
 
-// readSecret reads standard input whole.
+// readSecret reads all of standard input, without the final line ending.
 func readSecret(con *terminal.Console) (string, error) {
 	data, err := io.ReadAll(io.LimitReader(con.In, maxSecretBytes+1))
 	switch {

@@ -14,8 +14,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/providers/aws/ssm"
 )
 
-// newSecretSession is the secrets that one run may read; given is the local database that it was
-// told, which they lie beside. It makes no key.
+// newSecretSession gives one run access to the project's secrets. database is the path from --state,
+// if any; key and store are next to it by default. It does not create a key.
 func newSecretSession(p *project.Project, database string) (*secrets.Session, error) {
 	settings, err := p.Secrets(database, os.Getenv)
 	if err != nil {
@@ -36,8 +36,8 @@ func secretSessionWith(settings project.Secrets, keys secrets.Keys, partition st
 	return secrets.NewSession(secrets.Options{Registry: registry, Keys: keys, Partition: partition}), nil
 }
 
-// secretProviders are those of this machine and, where it is chosen, the one of AWS, which
-// nothing is asked of before a secret is (SC-6).
+// secretProviders returns the keyfile and env providers, and ssm if it is selected. AWS is not
+// contacted until a secret is resolved (SC-6).
 func secretProviders(s project.Secrets) ([]secrets.Provider, error) {
 	env, err := secrets.NewEnv(s.EnvAllow, os.LookupEnv)
 	if err != nil {
@@ -59,8 +59,8 @@ func keyfile(s project.Secrets) *secrets.Keyfile {
 	return &secrets.Keyfile{Path: s.Store, Keys: secrets.KeyFile{Path: s.Key}}
 }
 
-// requireInstallKey refuses to go on without the install key that a state was written with: a run would
-// make another one, and what the state holds of the first would open no more (cli.md 13).
+// requireInstallKey fails if the state needs the install key and it is missing. A run would generate a
+// new key, which cannot unseal the existing values (cli.md 13).
 func requireInstallKey(s *secrets.Session, recorded *state.Snapshot) error {
 	if !needsInstallKey(recorded) {
 		return nil
@@ -69,7 +69,7 @@ func requireInstallKey(s *secrets.Session, recorded *state.Snapshot) error {
 	return err
 }
 
-// verifyInstallKey tries the key on everything that is sealed: a key that is there may be another one.
+// verifyInstallKey unseals every sealed value, to detect a key that exists but is the wrong one.
 func verifyInstallKey(s *secrets.Session, recorded *state.Snapshot) error {
 	for _, row := range recorded.Halves() {
 		for _, field := range slices.Sorted(maps.Keys(row.Outputs)) {
@@ -86,7 +86,7 @@ func verifyInstallKey(s *secrets.Session, recorded *state.Snapshot) error {
 	return nil
 }
 
-// needsInstallKey reports whether a state has something sealed in it, or a digest that takes the key.
+// needsInstallKey reports whether a state holds a sealed value or a keyed digest.
 func needsInstallKey(s *state.Snapshot) bool {
 	for _, row := range s.Halves() {
 		if len(row.SecretDigests) > 0 || model.HoldsSealed(row.Outputs) {

@@ -22,14 +22,13 @@ func newState(a *app) *cobra.Command {
 	return cmd
 }
 
-// projectState is what a state command works with.
+// projectState is a project and its opened state, as the state commands use them.
 type projectState struct {
 	project *project.Project
 	target  *target
 }
 
-// openState opens the state that a command is about, and names it unless the result is
-// JSON (cli.md 12).
+// openState opens the state for a state command and, unless asJSON, prints its label (cli.md 12).
 func (o *stateOpener) openState(ctx context.Context, flags *stateFlags, asJSON bool) (*projectState, error) {
 	p, err := o.projects.project()
 	if err != nil {
@@ -50,7 +49,7 @@ func (o *stateOpener) openState(ctx context.Context, flags *stateFlags, asJSON b
 	return &projectState{project: p, target: at}, nil
 }
 
-// engine is one for work on a state alone: no config is read with it.
+// engine returns an engine for state administration. It is not used to evaluate configs.
 func (ps *projectState) engine(runs *runMonitor) (*engine.Engine, error) {
 	return runs.stateEngine(ps.project, ps.target.settings)
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state/snapshot"
 )
 
-// stateBackupCommand keeps the state in a file.
+// stateBackupCommand writes a snapshot of the state.
 type stateBackupCommand struct {
 	*app
 
@@ -76,7 +76,7 @@ func (c *stateBackupCommand) backupState(ctx context.Context, args []string) err
 	return c.Out.Success("kept", fmt.Sprintf("%s of serial %d in %s", report.SnapshotSize(kept.snapshot), kept.snapshot.Serial, safetext.Name(kept.path)))
 }
 
-// snapshotPath is the file that was named; "" = none was.
+// snapshotPath returns the PATH argument, or "" without one.
 func snapshotPath(args []string) (string, error) {
 	switch {
 	case len(args) == 0:
@@ -89,7 +89,7 @@ func snapshotPath(args []string) (string, error) {
 	return args[0], nil
 }
 
-// checkSnapshotPath refuses a place that a snapshot must not be written to.
+// checkSnapshotPath refuses a path that a snapshot must not be written to.
 func (ps *projectState) checkSnapshotPath(given string) error {
 	if err := ps.project.Stays(model.StateError, "the snapshot", given); err != nil {
 		return err
@@ -97,11 +97,12 @@ func (ps *projectState) checkSnapshotPath(given string) error {
 	return ps.refuseProjectFile(given)
 }
 
-// refuseProjectFile refuses a file that the project cannot do without: --force is about snapshots.
+// refuseProjectFile protects the project file, the database and the secrets from being overwritten,
+// even with --force.
 func (ps *projectState) refuseProjectFile(path string) error {
 	own := []string{ps.project.File}
 	if database := ps.target.settings.Path; database != "" {
-		own = append(own, database, database+"-wal", database+"-shm", database+"-journal") // as SQLite names what it keeps beside it
+		own = append(own, database, database+"-wal", database+"-shm", database+"-journal") // SQLite's companion files
 	}
 	if settings, err := ps.project.Secrets(ps.target.database, os.Getenv); err == nil {
 		own = append(own, settings.Key, settings.Store, settings.Store+".lock")
@@ -112,7 +113,7 @@ func (ps *projectState) refuseProjectFile(path string) error {
 			continue
 		}
 		other, err := os.Stat(name)
-		// What is not there yet may be made by the next command, over what lies there then.
+		// Compare paths too: a file that does not exist yet may be created later, over the snapshot.
 		if ps.project.Resolved(name) == ps.project.Resolved(path) || missing == nil && err == nil && os.SameFile(info, other) {
 			return model.Errorf(model.StateError, model.ClassUser, "%s is a file of the project itself, which a snapshot must not replace; choose another name", sourcetree.Shown(path))
 		}
@@ -122,9 +123,9 @@ func (ps *projectState) refuseProjectFile(path string) error {
 
 // snapshotWriter writes the one snapshot of a command.
 type snapshotWriter struct {
-	path     string // "" = a name by serial and time in the working directory; afterwards the file's
+	path     string // if empty, keep generates a name in the working directory and stores it here
 	force    bool
-	snapshot *state.Snapshot // what was kept; nil = nothing
+	snapshot *state.Snapshot // nil until it has been written
 }
 
 // keep implements engine.KeepSnapshot.
@@ -141,8 +142,8 @@ func (k *snapshotWriter) keep(_ context.Context, s *state.Snapshot) (err error) 
 	return err
 }
 
-// withBackup runs a change of the state, which keeps a snapshot first if one is wanted. Its file
-// is named even if the change fails.
+// withBackup runs a change of the state, with a snapshot first if wanted. It prints the snapshot's
+// path even if the change fails.
 func withBackup(out terminal.Screen, wanted bool, change func(engine.KeepSnapshot) error) error {
 	if !wanted {
 		return change(nil)
@@ -155,9 +156,8 @@ func withBackup(out terminal.Screen, wanted bool, change func(engine.KeepSnapsho
 	return cmp.Or(err, out.Success("kept", "the state in "+safetext.Name(kept.path)))
 }
 
-// writeTimestamped writes the snapshot under a name of its own; place says where a name lies. Two
-// of one second and one serial would have the same: the later one takes that of the next
-// second.
+// writeTimestamped writes a snapshot named after its serial and the time. place turns the name into a
+// path. If the file exists, the next second is tried.
 func writeTimestamped(s *state.Snapshot, place func(name string) string, force bool) (path string, err error) {
 	const tries = 60
 	at := time.Now()

@@ -32,7 +32,7 @@ func checkState(ctx context.Context, a *app, probe bool) error {
 	if err != nil {
 		return err
 	}
-	// Not openState, which reads the store: one that cannot be read is a finding here.
+	// openState would fail on an unreadable store, which here is a result to report.
 	at, err := a.states.uncheckedTarget(ctx, p, &stateFlags{}, a.Out)
 	if err != nil {
 		return err
@@ -53,8 +53,8 @@ func checkState(ctx context.Context, a *app, probe bool) error {
 	return err
 }
 
-// checkKey is whether the install key is there that the state was written with. Of a state
-// that needs none, or that cannot be read, nothing is said.
+// checkKey checks that the install key matches the state. It returns no result if the state needs no
+// key or cannot be read.
 func (ps *projectState) checkKey(ctx context.Context) []state.Check {
 	snapshot, err := ps.target.Load(ctx)
 	if err != nil || !needsInstallKey(snapshot) {
@@ -62,7 +62,7 @@ func (ps *projectState) checkKey(ctx context.Context) []state.Check {
 	}
 	session, err := newSecretSession(ps.project, ps.target.database)
 	if err != nil {
-		return nil // the check of the secrets says it
+		return nil // checkSecrets reports this
 	}
 	c := state.Check{Name: "install key", Status: state.CheckOK, Detail: "the state holds what only it opens"}
 	err = requireInstallKey(session, snapshot)
@@ -75,8 +75,7 @@ func (ps *projectState) checkKey(ctx context.Context) []state.Check {
 	return []state.Check{c}
 }
 
-// checkSecrets is how the provider is that answers for a handle which names none. Settings
-// that cannot be read are a failure like any other (RF-27).
+// checkSecrets checks the default secret provider. Invalid settings count as a failed check (RF-27).
 func (ps *projectState) checkSecrets(ctx context.Context) state.Check {
 	session, err := newSecretSession(ps.project, ps.target.database)
 	if err != nil {

@@ -44,7 +44,7 @@ func withoutJournal(ctx context.Context, a *app, what string) error {
 	return refuseNoJournal(ps.target.Label, what)
 }
 
-// refuseNoJournal ends what only a state with a journal can do (RF-29, RF-30).
+// refuseNoJournal returns the error for a journal command on a store without a journal (RF-29, RF-30).
 func refuseNoJournal(label, what string) error {
 	return model.Errorf(model.StateError, model.ClassUser, "%s has no journal, so there is nothing to %s; only a state in s3 has one", label, what)
 }

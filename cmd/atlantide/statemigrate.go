@@ -59,11 +59,11 @@ func newStateMigrate(a *app) *cobra.Command {
 	return cmd
 }
 
-// migration is a state on its way.
+// migration is the source and destination of a copy.
 type migration struct {
 	project   *project.Project
 	from, to  *target
-	localPath string // of the side that is local, as it was given
+	localPath string // the local database, as it was given
 	toLocal   bool
 }
 
@@ -113,7 +113,7 @@ func (c *stateMigrateCommand) migrateState(ctx context.Context) error {
 	return nil
 }
 
-// openMigration opens both sides. A side that is to be read has to be there (cli.md 12).
+// openMigration opens source and destination. The source must exist (cli.md 12).
 func (c *stateMigrateCommand) openMigration(ctx context.Context) (*migration, error) {
 	p, err := c.projects.project()
 	if err != nil {
@@ -173,7 +173,7 @@ func printStale(con *terminal.Console, m *migration) {
 	}
 }
 
-// projectFilePath is a path as the project file has it: from the root where it lies below it.
+// projectFilePath quotes a path for the project file, relative to the root if it is below it.
 func (m *migration) projectFilePath(path string) string {
 	path = m.project.Resolved(path)
 	if rel, err := filepath.Rel(m.project.Root, path); err == nil && filepath.IsLocal(rel) {
@@ -182,8 +182,8 @@ func (m *migration) projectFilePath(path string) string {
 	return strconv.Quote(path)
 }
 
-// movedSecrets tells of the files that are looked for elsewhere beside the other side: what
-// is sealed opens with the same key alone.
+// movedSecrets returns a note for each secrets file whose default path changes with the migration.
+// Sealed values can only be read with the original key.
 func (m *migration) movedSecrets() []string {
 	before, err := m.project.Secrets(m.from.database, os.Getenv)
 	if err != nil {
@@ -206,7 +206,7 @@ func (m *migration) movedSecrets() []string {
 	return notes
 }
 
-// isFile reports whether there is something that can be read as a file.
+// isFile reports whether the path is a regular file.
 func isFile(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Mode().IsRegular()

@@ -11,7 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state/snapshot"
 )
 
-// stateRestoreCommand brings a snapshot back.
+// stateRestoreCommand replaces the state with a snapshot.
 type stateRestoreCommand struct {
 	*app
 
@@ -83,7 +83,7 @@ func (c *stateRestoreCommand) restoreState(ctx context.Context, args []string) e
 	return c.Out.Success("restored", report.SnapshotSize(file.Snapshot)+" of "+safetext.Name(path)+"; no resource was touched")
 }
 
-// convertLegacySecrets makes a snapshot of release 0.3 ours as far as secrets go (ST-22).
+// convertLegacySecrets converts the secrets in a snapshot of release 0.3 to the current format (ST-22).
 func (ps *projectState) convertLegacySecrets(ctx context.Context, file *snapshot.File) error {
 	if file.Version != 1 {
 		return nil

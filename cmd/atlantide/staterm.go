@@ -10,7 +10,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine"
 )
 
-// stateRmCommand forgets nodes.
+// stateRmCommand removes nodes from the state without destroying their resources.
 type stateRmCommand struct {
 	*app
 
@@ -72,7 +72,7 @@ func (c *stateRmCommand) removeState(ctx context.Context, ids []string) error {
 	return c.Out.Success("forgot", fmt.Sprintf("%d node(s); what they stand for lives on", len(rows)))
 }
 
-// distinct is texts without those that were there before, in their order.
+// distinct removes duplicates and keeps the order.
 func distinct(texts []string) []string {
 	var out []string
 	seen := map[string]bool{}

@@ -79,7 +79,7 @@ func (c *stateShowCommand) showState(ctx context.Context, id string) error {
 	return err
 }
 
-// outputs are those of a row as they are shown; reveal opens what is sealed.
+// outputs returns the outputs of a row: redacted or, with reveal, unsealed.
 func (ps *projectState) outputs(row *state.Row, schema *model.ResourceType, secrecy *plan.Secrecy, reveal bool) (map[string]any, error) {
 	if !reveal {
 		return report.Redact(row.Outputs, schema, false, func(name string) bool {

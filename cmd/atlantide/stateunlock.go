@@ -77,7 +77,7 @@ func (c *stateUnlockCommand) unlockState(ctx context.Context) error {
 	return c.Out.Success("broke", fmt.Sprintf("%d lock(s)", broken))
 }
 
-// printHolds lists every lock, and how each owner's are broken.
+// printHolds lists the locks and, for each owner, the command that breaks them.
 func printHolds(con *terminal.Console, ps *projectState, stateOptions *stateFlags, holds []state.Hold) error {
 	if len(holds) == 0 {
 		_, err := fmt.Fprintln(con.Out, con.Out.Styled(terminal.Faint, "no lock is held"))
@@ -99,8 +99,8 @@ func printHolds(con *terminal.Console, ps *projectState, stateOptions *stateFlag
 	return nil
 }
 
-// unlockCommand is the command line that breaks the lock of an owner. One whose name a line
-// cannot hold is broken with all others.
+// unlockCommand returns the command line that breaks an owner's lock. It uses --all if the owner's
+// name is not printable.
 func unlockCommand(profile, path, owner string) string {
 	words := []string{"atlantide"}
 	if profile != "" {
@@ -118,7 +118,7 @@ func unlockCommand(profile, path, owner string) string {
 
 var plainWord = regexp.MustCompile(`^[A-Za-z0-9_./:@%+,][A-Za-z0-9_./:@%+,-]*$`)
 
-// shellWord is a text as a shell takes it for one word.
+// shellWord quotes text as a single shell word, if necessary.
 func shellWord(text string) string {
 	if plainWord.MatchString(text) {
 		return text

@@ -28,7 +28,7 @@ import (
 type target struct {
 	engine.Place
 
-	database string // the local database that the command was told, "" = none
+	database string // the path from --state, if any
 	settings project.State
 	store    state.Backend
 	close    func()
@@ -37,7 +37,7 @@ type target struct {
 	preloaded func() (*state.Snapshot, error) // waits for preload; nil without one
 }
 
-// stateFlags are those of every command that opens the state.
+// stateFlags are the flags of every command that opens the state.
 type stateFlags struct {
 	path  string
 	stack string        // "" = the command line's own partition
@@ -62,8 +62,8 @@ type stateOpener struct {
 	log      *logger
 }
 
-// target opens the state of the project, and refuses the database of an operator: against what
-// looks like an empty state, a run would make every resource a second time.
+// target opens the project's state. It refuses an operator's database, which would look empty, so that
+// a run would create every resource again.
 func (o *stateOpener) target(ctx context.Context, p *project.Project, flags *stateFlags, messages terminal.Screen) (*target, error) {
 	t, err := o.uncheckedTarget(ctx, p, flags, messages)
 	if err != nil {
@@ -81,8 +81,7 @@ func (o *stateOpener) target(ctx context.Context, p *project.Project, flags *sta
 	return t, nil
 }
 
-// uncheckedTarget opens the state of the project. Nothing is read or made yet. warned is where a
-// warning goes.
+// uncheckedTarget opens the project's state without reading or creating anything. Warnings go to messages.
 func (o *stateOpener) uncheckedTarget(ctx context.Context, p *project.Project, flags *stateFlags, messages terminal.Screen) (*target, error) {
 	settings, err := p.State(flags.path, os.Getenv)
 	if err != nil {
@@ -108,8 +107,7 @@ func (o *stateOpener) waiting(locker lease.Locker, wait time.Duration) lease.Loc
 	}}
 }
 
-// targetOf opens the state that lies where settings say; given is the local database that
-// the command was told, "" = none.
+// targetOf opens the state that settings describe. database is the path from --state, if any.
 func (o *stateOpener) targetOf(ctx context.Context, p *project.Project, database string, settings project.State, messages terminal.Screen) (*target, error) {
 	times, err := lease.TimesOf(settings.LockTTL, settings.LockRenew)
 	if err != nil {
@@ -141,7 +139,7 @@ func (t *target) preload(ctx context.Context) (stop func()) {
 	}
 }
 
-// loadForPlan is the state that was preloaded, else the present one.
+// loadForPlan returns the preloaded state, or loads it now.
 func (t *target) loadForPlan(ctx context.Context) (*state.Snapshot, error) {
 	if t.preloaded != nil {
 		return t.preloaded()
@@ -149,8 +147,8 @@ func (t *target) loadForPlan(ctx context.Context) (*state.Snapshot, error) {
 	return t.Load(ctx)
 }
 
-// owner is who the resources of the state belong to. The engine fills in the state's installation
-// id; the nil UUID stands for it in reads before the first run, and no resource ever carries it.
+// owner returns the owner of the state's resources. The engine fills in the installation id. The nil
+// UUID is a placeholder for reads before the first run; no resource is ever tagged with it.
 func (t *target) owner() model.Owner {
 	if t.stack != nil {
 		return t.stack.ResourceOwner()
@@ -158,7 +156,7 @@ func (t *target) owner() model.Owner {
 	return model.Owner{Installation: uuid.Nil.String(), Partition: t.Partition}
 }
 
-// holder is who holds the lock of the state; "" = nobody.
+// holder returns who holds the state's lock, or "" if it is free.
 func (t *target) holder(ctx context.Context) (string, error) {
 	holds, err := t.store.Holds(ctx, t.Partition)
 	for _, hold := range holds {
@@ -175,8 +173,8 @@ func (o *stateOpener) openStore(ctx context.Context, p *project.Project, t *targ
 	if t.stack != nil {
 		installation = t.stack.Installation
 	}
-	// The backend is the scheme, whatever the DSN begins with: a project file must not reach a
-	// local database past the checks of its path.
+	// The driver is chosen by backend, not by the DSN's scheme. Otherwise a project file could open a
+	// local database and bypass the checks of its path.
 	store, err := stores.Open(ctx, s.Backend, state.Settings{
 		Address: cmp.Or(s.DSN, s.Path), AddressFile: s.DSNFile, AddressVariable: project.EnvDSN,
 		Schema: s.Schema, Installation: installation, NoMigration: t.stack != nil, LockSkewMargin: s.LockSkewMargin,
@@ -194,7 +192,7 @@ func (o *stateOpener) openStore(ctx context.Context, p *project.Project, t *targ
 	return nil
 }
 
-// legacyBackup keeps what a state of an older release holds before it is converted (ST-23).
+// legacyBackup returns the hook that snapshots a state of an older release before it is converted (ST-23).
 func legacyBackup(p *project.Project, messages terminal.Screen) func(context.Context, *state.Snapshot) error {
 	return func(_ context.Context, s *state.Snapshot) error {
 		path, err := writeTimestamped(s, p.Beside, false)
@@ -206,8 +204,8 @@ func legacyBackup(p *project.Project, messages terminal.Screen) func(context.Con
 	}
 }
 
-// legacySecretsConverter makes ours what release 0.3 recorded of secrets (ST-22). Their settings are read
-// where there is such a state.
+// legacySecretsConverter returns the hook that converts the secrets of a release 0.3 state (ST-22).
+// The secret settings are read only if it is called.
 func legacySecretsConverter(p *project.Project, database string) func(context.Context, *state.Snapshot) error {
 	return func(ctx context.Context, s *state.Snapshot) error {
 		session, err := newSecretSession(p, database)
@@ -218,7 +216,7 @@ func legacySecretsConverter(p *project.Project, database string) func(context.Co
 	}
 }
 
-// printBanner names the target before anything else is told (cli.md 5).
+// printBanner prints the state's label, which comes before all other output (cli.md 5).
 func (t *target) printBanner(s terminal.Screen) {
 	fmt.Fprintln(s, s.Styled(terminal.Faint, "state: "+safetext.Name(t.Label)))
 }

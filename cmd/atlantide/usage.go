@@ -13,7 +13,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// usageError is a command line that cannot be read; a short usage text follows it.
+// usageError is an invalid command line. It is printed with a short usage text.
 type usageError struct {
 	cmd *cobra.Command
 	err error
@@ -23,7 +23,7 @@ func (e *usageError) Error() string { return e.err.Error() }
 
 func (e *usageError) Unwrap() error { return e.err }
 
-// usageTemplate is the help behind what a command is.
+// usageTemplate is the part of the help that follows a command's description.
 const usageTemplate = `Usage: {{.UseLine}}
 {{- if .HasAvailableSubCommands}}
 
@@ -38,8 +38,7 @@ Options:
 "{{.CommandPath}} COMMAND --help" tells more about a command.{{end}}
 `
 
-// shortUsage is what follows a command line that cannot be read: the error before it must
-// not scroll away.
+// shortUsage is printed after a usage error. It is short so that the error stays on the screen.
 func shortUsage(cmd *cobra.Command) string {
 	text := "Usage: " + cmd.UseLine() + "\n"
 	var names []string
@@ -54,7 +53,7 @@ func shortUsage(cmd *cobra.Command) string {
 	return text + "'" + cmd.CommandPath() + " --help' tells more.\n"
 }
 
-// newHelp prints the help of the command that is named.
+// newHelp returns the help command.
 func newHelp() *cobra.Command {
 	return &cobra.Command{
 		Use:   "help [COMMAND]",
@@ -76,7 +75,7 @@ func newHelp() *cobra.Command {
 	}
 }
 
-// makeGroup makes a command that does nothing but name others.
+// makeGroup sets up a command that only has subcommands.
 func makeGroup(cmd *cobra.Command) {
 	cmd.Args, cmd.DisableFlagsInUseLine = cobra.ArbitraryArgs, true
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -87,7 +86,7 @@ func makeGroup(cmd *cobra.Command) {
 	}
 }
 
-// arguments checks how many there are: the first ones of those named have to be given.
+// arguments accepts up to len(names) positional arguments, of which the first required must be given.
 func arguments(required int, names ...string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		switch {
@@ -100,7 +99,7 @@ func arguments(required int, names ...string) cobra.PositionalArgs {
 	}
 }
 
-// atLeastOne checks that an argument is there which may be repeated.
+// atLeastOne accepts one or more positional arguments.
 func atLeastOne(name string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) == 0 {
@@ -120,8 +119,7 @@ func unknownCommand(root *cobra.Command, name string) error {
 	return err
 }
 
-// explainUnknownFlag says so when a flag that a command does not know is a global option, and
-// otherwise which of its own is near.
+// explainUnknownFlag points out a global option given after the command, or suggests a similar flag.
 func explainUnknownFlag(root, cmd *cobra.Command, err error) error {
 	unknown, ok := errors.AsType[*pflag.NotExistError](err)
 	if !ok {

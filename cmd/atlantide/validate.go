@@ -34,7 +34,7 @@ func newValidate(a *app) *cobra.Command {
 			}
 			defer w.Close()
 			if _, err := newSecretSession(w.Project, ""); err != nil {
-				return err // the settings are wrong; no secret is looked up
+				return err // invalid settings; no secret has been looked up
 			}
 			result, err := w.evaluate(cmd.Context(), config, cmd.Flags(), given)
 			if err != nil {

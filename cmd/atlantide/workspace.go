@@ -20,8 +20,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/providers/local"
 )
 
-// workspace is what a command works in that needs the engine: the project, the tree below
-// its root, and an engine whose providers are rooted there.
+// workspace is a project, its source tree, and an engine whose providers are rooted in it.
 type workspace struct {
 	*project.Project
 
@@ -36,8 +35,8 @@ type projectOpener struct {
 	log     *logger
 }
 
-// open is the workspace of the working directory, its vendored components held to their
-// lock. The tree is read as long as anything of it is used: Close comes last.
+// open opens the workspace of the working directory and verifies its vendored components. The source
+// tree is read lazily, so call Close only after the last use of a compilation.
 func (o *projectOpener) open(ctx context.Context) (*workspace, error) {
 	p, err := o.project()
 	if err != nil {
@@ -59,14 +58,14 @@ func (o *projectOpener) open(ctx context.Context) (*workspace, error) {
 	return w, nil
 }
 
-// Close gives the tree back.
+// Close closes the source tree.
 func (w *workspace) Close() {
 	if err := w.tree.Close(); err != nil {
 		w.log.Named("project").Debug("the project folder could not be closed", zap.Error(err))
 	}
 }
 
-// project is the one of the working directory.
+// project reads the project of the working directory.
 func (o *projectOpener) project() (*project.Project, error) {
 	working, err := os.Getwd()
 	if err != nil {
@@ -92,9 +91,9 @@ func (o *projectOpener) schemas() (*model.Schemas, error) {
 	return registry.Schemas(), nil
 }
 
-// checkComponents holds the vendored components to their lock, and removes the compiled
-// caches that lie in them unpinned. One that cannot be removed is no obstacle, since no
-// module is ever read from it.
+// checkComponents verifies the vendored components against the lock file and removes their compiled
+// caches, which no hash covers. A failed removal is only logged, because modules are never read from a
+// cache.
 func (w *workspace) checkComponents(ctx context.Context) error {
 	caches, err := engine.CheckComponents(ctx, w.tree)
 	if err != nil || len(caches) == 0 {
@@ -113,7 +112,7 @@ func (w *workspace) checkComponents(ctx context.Context) error {
 	return nil
 }
 
-// newEngine is the engine of the command line.
+// newEngine returns an engine with the project's providers.
 func newEngine(p *project.Project) (*engine.Engine, error) {
 	registry, err := newRegistry(p, "")
 	if err != nil {
@@ -122,8 +121,8 @@ func newEngine(p *project.Project) (*engine.Engine, error) {
 	return &engine.Engine{Registry: registry}, nil
 }
 
-// newRegistry holds the providers of the command line, rooted in a project. They keep off
-// what is the project's own, a database that a command was given included; "" = none.
+// newRegistry returns the built-in providers, rooted in the project. They cannot touch the project's
+// own files or database, the optional path from --state.
 func newRegistry(p *project.Project, database string) (*providers.Registry, error) {
 	files, err := local.NewProject(p.Root, ownFiles(p, database)...)
 	if err != nil {
@@ -132,8 +131,8 @@ func newRegistry(p *project.Project, database string) (*providers.Registry, erro
 	return builtin.NewRegistry(builtin.Options{Local: files, AWS: services.New(services.Options{Version: version.String()})})
 }
 
-// ownFiles are what a project keeps about itself, under whichever profile. A config that got
-// at one could forge a state, lose the secrets, or change what the next command runs.
+// ownFiles lists the files that configs must not access, across all profiles. With access, a config
+// could forge the state, destroy the secrets, or change what the next command runs.
 func ownFiles(p *project.Project, database string) []local.Reserved {
 	own := []local.Reserved{{Path: project.FileName}, {Path: components.LockFile}, {Path: ".atlantis"}, {Path: ".git"}}
 	for _, each := range p.InEveryProfile() {
@@ -146,14 +145,14 @@ func ownFiles(p *project.Project, database string) []local.Reserved {
 	return own
 }
 
-// stateFiles are those that SQLite keeps of a database, and the secrets beside it.
+// stateFiles lists a SQLite database, its companion files and its secrets.
 func stateFiles(p *project.Project, database string) []local.Reserved {
 	return append(secretFiles(p, database), local.Reserved{Path: database, Beside: []string{"-wal", "-shm", "-journal"}})
 }
 
-// secretFiles are the key and the secrets of a database; "" = of the project's state.
+// secretFiles lists the key and the secret store of a database, or of the project's state if database is empty.
 func secretFiles(p *project.Project, database string) []local.Reserved {
-	s, _ := p.Secrets(database, os.Getenv) // what may be wrong there is no place, and told where it is used
+	s, _ := p.Secrets(database, os.Getenv) // the paths are valid despite an error, which is reported where secrets are used
 	lock := []string{".lock"}
 	return []local.Reserved{{Path: p.Resolved(s.Key), Beside: lock}, {Path: p.Resolved(s.Store), Beside: lock}}
 }

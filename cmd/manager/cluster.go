@@ -16,8 +16,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 )
 
-// Times of waiting for what is not there yet: between two tries, and between two lines
-// about it.
+// While waiting for the cluster: the time between attempts, and between log lines.
 const (
 	pollPeriod = time.Second
 	tellPeriod = 30 * time.Second
@@ -40,8 +39,8 @@ func restConfig(o *options) (*rest.Config, error) {
 	return config, nil
 }
 
-// awaitCluster waits until the API server answers and serves Stacks, and returns the
-// installation's id. Only what waiting cannot mend is an error.
+// awaitCluster waits until the API server serves Stacks, and returns the installation id. It fails
+// only on errors that waiting cannot fix.
 func awaitCluster(ctx context.Context, log logr.Logger, config *rest.Config, o *options) (installation string, err error) {
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
@@ -71,7 +70,7 @@ func awaitCluster(ctx context.Context, log logr.Logger, config *rest.Config, o *
 	}
 }
 
-// probe asks for everything that the operator cannot start without.
+// probe checks everything that the operator needs from the cluster to start.
 func probe(ctx context.Context, client kubernetes.Interface, o *options) (installation string, err error) {
 	if _, err := client.Discovery().ServerResourcesForGroupVersion(v1alpha1.GroupVersion.String()); err != nil {
 		return "", fmt.Errorf("the API server does not serve %s: %w", v1alpha1.GroupVersion, err)

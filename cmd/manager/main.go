@@ -1,5 +1,13 @@
-// Command manager is the operator: it reads flags and wires what the packages below it
-// make. It owns no behaviour beyond waiting for what is not there yet.
+// Command manager is the operator. It holds flags and wiring, and waits for the API server and the
+// state store; all other behaviour is in the packages it imports.
+//
+//   - main.go: logging, signals and the start-up sequence
+//   - options.go: flags and their validation
+//   - wire.go: the state store, the providers and the controllers
+//   - cluster.go: the connection to the API server, and the installation id
+//   - memory.go: the process's memory limit
+//   - readiness.go: the health probes
+//   - serve.go: the HTTP servers of probes and metrics
 package main
 
 import (
@@ -40,11 +48,11 @@ func main() {
 		os.Exit(2)
 	}
 	log := newLogger(o, os.Stderr)
-	klog.SetLogger(log) // of the API machinery
+	klog.SetLogger(log) // used by client-go
 	ctrl.SetLogger(log)
 	boundMemory(log, o)
-	// The first signal hands work over: nothing new is started, what is in flight is
-	// finished and recorded. The second one ends the process as it is.
+	// The first signal shuts down gracefully: nothing new starts, and calls in flight finish and are
+	// recorded. The second one kills the process.
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop)
 	if err := run(ctx, log, o); err != nil {
@@ -53,7 +61,7 @@ func main() {
 	}
 }
 
-// boundMemory tells the runtime and the work on Stacks what they may take.
+// boundMemory sets the Go runtime's soft limit and the memory budget for work on Stacks.
 func boundMemory(log logr.Logger, o *options) {
 	b := memoryBound(os.DirFS("/"), debug.SetMemoryLimit(-1))
 	o.memoryTotal = b.total(o.memoryTotal)
@@ -80,13 +88,13 @@ func readableTimes(c *zapcore.EncoderConfig) {
 	c.EncodeDuration = zapcore.StringDurationEncoder
 }
 
-// encodedBy puts a form around the encoder that was chosen before it.
+// encodedBy wraps the encoder that an earlier option selected.
 func encodedBy(form func(zapcore.Encoder) zapcore.Encoder) zap.Opts {
 	return func(o *zap.Options) { o.Encoder = form(o.Encoder) }
 }
 
-// run works until ctx ends. What the probes and metrics report about is up only later:
-// an API server or a state store that is not there yet is waited for.
+// run runs the operator until ctx ends. Probes and metrics start first, so that they answer while it
+// waits for the API server or the state store.
 func run(ctx context.Context, log logr.Logger, o *options) error {
 	ready := &readiness{}
 	if err := serve(ctx, log, "health probes", o.healthAddress, ready.handler()); err != nil {
@@ -113,12 +121,12 @@ func run(ctx context.Context, log logr.Logger, o *options) error {
 	go ready.watch(ctx, log, w.check)
 	log.Info("the operator starts", "version", version.String(), "installation", installation, "leaseNamespace", o.leaseNamespace)
 	err = w.manager.Start(ctx)
-	// Who loses the election does not wait for its runs, which have no lock any more either.
+	// After losing leadership the manager returns without waiting for runs, which have lost their locks too.
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastWords)
 	defer cancel()
 	w.stacks.AwaitRuns(last)
 	return err
 }
 
-// lastWords is how long runs have to say what became of them, once nothing else is done.
+// lastWords is how long runs may take to report their outcome after the manager has stopped.
 const lastWords = 10 * time.Second

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// bound is the limit on memory that the process runs under.
+// bound is the memory limit of the process.
 type bound struct {
 	bytes int64 // 0 = not known
 	from  string
@@ -21,8 +21,8 @@ const (
 	fromMachine = "machine"
 )
 
-// memoryBound finds the limit: what the Go runtime was told, else that of the control group,
-// else the machine's memory. root is the file system, runtimeLimit the runtime's limit.
+// memoryBound returns the Go runtime's limit if one is set, else the cgroup's, else the machine's
+// memory. root is the root file system.
 func memoryBound(root fs.FS, runtimeLimit int64) bound {
 	if runtimeLimit != math.MaxInt64 {
 		return bound{runtimeLimit, fromRuntime}
@@ -34,9 +34,8 @@ func memoryBound(root fs.FS, runtimeLimit int64) bound {
 	return bound{machine, fromMachine}
 }
 
-// total is how much of it the work on Stacks may take, unless that is given. The rest is for
-// what belongs to no Stack, for the caches of the API server's objects above all, and for
-// garbage.
+// total returns the budget for work on Stacks: given, or else a share of the limit. The rest is for
+// the informer caches, other shared data and garbage.
 func (b bound) total(given int64) int64 {
 	switch {
 	case given > 0:
@@ -47,8 +46,8 @@ func (b bound) total(given int64) int64 {
 	return b.bytes / 10 * 7
 }
 
-// soft is what the runtime is to be told, so that it collects in time; 0 = nothing: it was
-// told, or nobody ends the process for what it takes.
+// soft returns the soft limit that makes the Go runtime collect in time. It is 0 if the runtime
+// already has one, or no cgroup would kill the process.
 func (b bound) soft() int64 {
 	if b.from != fromCgroup {
 		return 0
@@ -56,8 +55,8 @@ func (b bound) soft() int64 {
 	return b.bytes / 100 * 85
 }
 
-// cgroupLimit is the least limit of the process's control group and those above it, of
-// either version; 0 without one.
+// cgroupLimit returns the lowest memory limit of the process's cgroup (v1 or v2) and its ancestors, or
+// 0 without one.
 func cgroupLimit(root fs.FS) int64 {
 	least := int64(0)
 	consider := func(mount, group, file string) {
@@ -88,7 +87,7 @@ func cgroupLimit(root fs.FS) int64 {
 	return least
 }
 
-// number is what a file holds, 0 if it is none, as "max".
+// number reads an integer from a file. It returns 0 for anything else, such as "max".
 func number(root fs.FS, name string) int64 {
 	text, err := fs.ReadFile(root, name)
 	if err != nil {
@@ -101,7 +100,7 @@ func number(root fs.FS, name string) int64 {
 	return n
 }
 
-// machineMemory is all memory of the machine; 0 where it cannot be told.
+// machineMemory returns the machine's total memory, or 0 if unknown.
 func machineMemory(root fs.FS) int64 {
 	text, err := fs.ReadFile(root, "proc/meminfo")
 	if err != nil {

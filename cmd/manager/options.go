@@ -18,17 +18,16 @@ import (
 	"github.com/atlantide-org/atlantide-operator/providers/local"
 )
 
-// envDSN is where the state store's address is looked for if no flag gives it.
+// envDSN is the environment variable that --state-dsn defaults to.
 const envDSN = "ATLANTIDE_STATE_DSN"
 
 // maxFuel is the largest step budget of an evaluation (operator.md 1.12).
 const maxFuel = 100_000_000
 
-// maxMemory is the most that the values of an evaluation may take; the process needs
-// twice as much.
+// maxMemory is the upper limit of --memory. The process needs twice as much.
 const maxMemory = 4 << 30
 
-// minMemoryTotal is what a few ordinary Stacks take.
+// minMemoryTotal is the lower limit of --memory-total: enough for a few ordinary Stacks.
 const minMemoryTotal = 128 << 20
 
 // errVersion is returned by parse for --version, which needs no other flag.
@@ -64,8 +63,8 @@ type options struct {
 	verbose         bool
 }
 
-// parse reads the flags; flag.ErrHelp was answered already. The set is its own, because
-// a library registers flags in the process-wide one.
+// parse reads the flags. If it returns flag.ErrHelp, the help has been printed. It uses its own flag
+// set because a library registers flags in the global one.
 func parse(args []string, output io.Writer) (*options, error) {
 	o := &options{}
 	f := flag.NewFlagSet("manager", flag.ContinueOnError)

@@ -94,7 +94,7 @@ func (r *readiness) watch(ctx context.Context, log logr.Logger, check func(conte
 	}, checkPeriod)
 }
 
-// note draws the conclusion from one look.
+// note updates readiness from the result of one check.
 func (r *readiness) note(log logr.Logger, err error) {
 	switch {
 	case err == nil:
@@ -105,12 +105,12 @@ func (r *readiness) note(log logr.Logger, err error) {
 		r.obstruct(log, err, "the state store has a newer schema than this release knows; run the newer release")
 	case errors.Is(err, stack.ErrSealingKey):
 		r.obstruct(log, err, err.Error())
-	default: // what was known is still the best guess
+	default: // inconclusive: keep the previous result
 		log.Info("the state store or the API server does not answer", "error", err.Error())
 	}
 }
 
-// obstruct tells once of each obstacle.
+// obstruct marks the operator not ready, and logs the reason when it changes.
 func (r *readiness) obstruct(log logr.Logger, err error, obstacle string) {
 	if was := r.obstacle.Swap(&obstacle); was == nil || *was != obstacle {
 		log.Error(err, "not ready")

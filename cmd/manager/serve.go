@@ -15,8 +15,7 @@ import (
 // off is the address that switches a server off.
 const off = "0"
 
-// serve answers on an address until ctx ends. The address that is logged is the real
-// one, also for port 0. It is up before anything that it could report about.
+// serve starts an HTTP server that runs until ctx ends. It logs the actual address, which matters with port 0.
 func serve(ctx context.Context, log logr.Logger, name, address string, handler http.Handler) error {
 	if address == off {
 		return nil

@@ -32,7 +32,7 @@ import (
 
 const logLevelDebug = zapcore.DebugLevel
 
-// operatorName names the election of a leader, and holders of Leases without a host name.
+// operatorName is the leader election id, and the Lease holder's name if the host name is unknown.
 const operatorName = "atlantide-operator"
 
 // wired is an operator that is ready to start.
@@ -42,8 +42,7 @@ type wired struct {
 	stacks  *stack.Reconciler
 }
 
-// check asks for what makes the operator not ready: the store's schema, then the keys that
-// what it holds is sealed with. It is how a rotation of those takes effect.
+// check verifies the store's schema and then the sealing keys. It is also how a key rotation takes effect.
 func (w *wired) check(ctx context.Context) error {
 	if err := w.store.Check(ctx); err != nil {
 		return err
@@ -97,7 +96,7 @@ func newManager(config *rest.Config, o *options) (manager.Manager, error) {
 		LeaderElectionID:              operatorName,
 		LeaderElectionNamespace:       o.leaseNamespace,
 		LeaderElectionReleaseOnCancel: true,
-		GracefulShutdownTimeout:       &forever, // runs bound their own end
+		GracefulShutdownTimeout:       &forever, // runs have their own shutdown deadline
 	})
 }
 
@@ -121,16 +120,16 @@ func addStacks(mgr manager.Manager, config *rest.Config, o *options, installatio
 		RunSlots: o.runSlots,
 		Controller: controller.Options{
 			MaxConcurrentReconciles: o.concurrent,
-			CacheSyncTimeout:        24 * time.Hour, // an API server that goes away at the start is waited for
+			CacheSyncTimeout:        24 * time.Hour, // outlast an API server outage during start-up
 		},
 	})
 	if err != nil {
 		return nil, err
 	}
-	return stacks, errors.Join(mgr.Add(manager.RunnableFunc(stacks.KeepSweeping)), mgr.Add(manager.RunnableFunc(stacks.KeepBeating))) // where the leader is
+	return stacks, errors.Join(mgr.Add(manager.RunnableFunc(stacks.KeepSweeping)), mgr.Add(manager.RunnableFunc(stacks.KeepBeating))) // on the leader only
 }
 
-// identity names this process among all holders of Leases: the pod where there is one.
+// identity returns a unique Lease holder name that starts with the pod or host name.
 func identity() string {
 	host, err := os.Hostname()
 	if err != nil {

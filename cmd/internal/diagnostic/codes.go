@@ -2,7 +2,7 @@ package diagnostic
 
 import "github.com/atlantide-org/atlantide-operator/engine/model"
 
-// ruleText says what a code is about.
+// ruleText describes a diagnostic code, for the rules of a SARIF log.
 func ruleText(code model.Kind) string {
 	switch code {
 	case model.LanguageError:

@@ -10,8 +10,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// PrintGitHub writes each diagnostic as a workflow command, which GitHub shows beside
-// the line. Its further places follow as notices.
+// PrintGitHub writes each diagnostic as a GitHub Actions workflow command, which annotates the source
+// line. Related locations follow as notices.
 func PrintGitHub(w io.Writer, repo Repository, list []model.Diagnostic) error {
 	var lines strings.Builder
 	for _, d := range list {
@@ -37,8 +37,7 @@ var (
 	escapedProperty = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
 )
 
-// workflowCommand is one line, whatever the text holds: no text can become a command of
-// its own.
+// workflowCommand formats one command. Newlines are escaped, so that text cannot inject another command.
 func workflowCommand(name string, repo Repository, p model.Place, title, text string) string {
 	var properties []string
 	add := func(key, value string) {

@@ -5,14 +5,14 @@ import (
 	"path/filepath"
 )
 
-// Repository is what code hosts name files relative to.
+// Repository converts file names to the repository-relative paths that code hosts expect.
 type Repository struct {
-	working string // what the names of diagnostics are relative to
-	root    string // the folder of the repository; without one it is working
+	working string // the working directory, where file names in diagnostics start
+	root    string // the repository's root, or working outside a repository
 }
 
-// CurrentRepository is the repository of the working directory: the nearest folder that git keeps its
-// data in, by a folder or, in a work tree, by a file.
+// CurrentRepository finds the nearest folder in or above the working directory that has a .git folder
+// or, in a worktree, a .git file.
 func CurrentRepository() Repository {
 	working, err := os.Getwd()
 	if err != nil {
@@ -28,8 +28,7 @@ func CurrentRepository() Repository {
 	}
 }
 
-// path names a file of a diagnostic with "/"; inside tells that it is relative to the
-// repository. One elsewhere is absolute.
+// path returns a slash-separated path: relative to the root if the file is inside, else absolute.
 func (r Repository) path(file string) (path string, inside bool) {
 	absolute := file
 	if !filepath.IsAbs(file) {

@@ -16,10 +16,9 @@ const (
 	homepage     = "https://github.com/atlantide-org/atlantide-operator"
 )
 
-// PrintSARIF writes a log of one run (SARIF 2.1.0). A run that found nothing is one
-// without results, which closes what an earlier one opened. What has no place in a file,
-// as an error in the command line, is a notification: code hosts refuse a result without
-// one.
+// PrintSARIF writes a SARIF 2.1.0 log with one run. It does so even without diagnostics, so that code
+// hosts close earlier alerts. A diagnostic without a file, such as a usage error, becomes a
+// notification, because code hosts reject results without a location.
 func PrintSARIF(w io.Writer, repo Repository, list []model.Diagnostic, succeeded bool) error {
 	run := sarifRun{
 		Tool:        sarifTool{Driver: sarifDriver{Name: "atlantide", Version: version.String(), InformationURI: homepage, Rules: []sarifRule{}}},
@@ -42,7 +41,7 @@ func PrintSARIF(w io.Writer, repo Repository, list []model.Diagnostic, succeeded
 	return jsondoc.Print(w, sarifLog{Schema: sarifSchema, Version: sarifVersion, Runs: []sarifRun{run}})
 }
 
-// notify adds a diagnostic that has no place to what the tool says of its run.
+// notify adds a diagnostic without a location as a tool notification.
 func (run *sarifRun) notify(d model.Diagnostic) {
 	known := &run.Tool.Driver.Notifications
 	index := slices.IndexFunc(*known, func(r sarifRule) bool { return r.ID == string(d.Code) })
@@ -79,8 +78,7 @@ func sarifResultOf(repo Repository, d model.Diagnostic, rule int) sarifResult {
 	return result
 }
 
-// physicalLocation is where a place lies. Columns count code points, and an end is behind the
-// last character, as ours do.
+// physicalLocation converts a position. On both sides columns count code points and the end is exclusive.
 func physicalLocation(repo Repository, p model.Place) sarifPhysical {
 	path, inside := repo.path(p.File)
 	uri := url.URL{Path: path}
@@ -121,7 +119,7 @@ type sarifDriver struct {
 	Version        string      `json:"version"`
 	InformationURI string      `json:"informationUri"`
 	Rules          []sarifRule `json:"rules"`
-	Notifications  []sarifRule `json:"notifications,omitempty"` // kinds of them
+	Notifications  []sarifRule `json:"notifications,omitempty"` // descriptors, one per code
 }
 
 type sarifRule struct {

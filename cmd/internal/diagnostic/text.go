@@ -15,9 +15,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// PrintError writes an error as people read it: its place, its message, the offending
-// line with a caret under the column, the further places, then what else failed
-// (cli.md 10).
+// PrintError prints an error for people: node, message, source line with a caret, related locations,
+// and other failures (cli.md 10).
 func PrintError(s terminal.Screen, err error) {
 	e := jsondoc.AsError(err)
 	s.Message("error:", terminal.Bad, nodePrefix(e)+e.Error())
@@ -28,7 +27,7 @@ func PrintError(s terminal.Screen, err error) {
 	}
 }
 
-// PrintWarnings writes a diagnostic that is no error.
+// PrintWarnings prints warnings in the layout of PrintError.
 func PrintWarnings(s terminal.Screen, warnings ...model.Diagnostic) {
 	for _, d := range warnings {
 		e := model.Error{Message: d.Message, Hint: d.Hint, Line: d.Line, Col: d.Col}
@@ -63,10 +62,10 @@ func printRelated(s terminal.Screen, places []model.Related) {
 	}
 }
 
-// excerptWidth is how much of a line is shown at most, in characters.
+// excerptWidth is the maximum length of a quoted source line, in characters.
 const excerptWidth = 160
 
-// printExcerpt is the line of a place in a gutter, and a caret under the column.
+// printExcerpt prints a numbered source line with a caret under the column.
 func printExcerpt(s terminal.Screen, at model.Place, as terminal.Style) {
 	if at.Line <= 0 || at.Source == "" {
 		return
@@ -74,7 +73,7 @@ func printExcerpt(s terminal.Screen, at model.Place, as terminal.Style) {
 	gutter := fmt.Sprintf("%4d | ", at.Line)
 	width := excerptWidth
 	if s.Width > 0 {
-		const cuts = 2 // one sign for each end that is left out
+		const cuts = 2 // room for an ellipsis at each end
 		width = min(width, max(s.Width-len(gutter)-cuts, 20))
 	}
 	e := model.Error{Source: at.Source, Col: at.Col}
@@ -85,8 +84,8 @@ func printExcerpt(s terminal.Screen, at model.Place, as terminal.Style) {
 	}
 }
 
-// PrintTrace writes the chain of causes, the outermost first. What was told already is not
-// told again where it is the whole chain.
+// PrintTrace prints the chain of causes, outermost first. For an error without a cause it prints only
+// the type, since the message was already shown.
 func PrintTrace(s terminal.Screen, err error) {
 	if errors.Unwrap(err) == nil {
 		fmt.Fprintf(s, "trace: %T, without a cause\n", err)

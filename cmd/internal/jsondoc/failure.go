@@ -14,6 +14,7 @@ type Failure struct {
 	Diagnostics   []Diagnostic `json:"diagnostics"`
 }
 
+// Error is the JSON form of a model.Error.
 type Error struct {
 	Kind         model.Kind     `json:"kind"`
 	Message      string         `json:"message"`
@@ -26,12 +27,13 @@ type Error struct {
 	AlsoFailed   []OtherError   `json:"also_failed,omitempty"`
 }
 
+// OtherError is a further failure of the same command.
 type OtherError struct {
 	Kind    model.Kind `json:"kind"`
 	Message string     `json:"message"`
 }
 
-// Diagnostic is a diagnostic (cli.md 22). A key is there only when it says something.
+// Diagnostic is the JSON form of a model.Diagnostic (cli.md 22). Empty members are omitted.
 type Diagnostic struct {
 	File     string         `json:"file,omitempty"`
 	Range    *Range         `json:"range,omitempty"`
@@ -42,24 +44,26 @@ type Diagnostic struct {
 	Related  []Related      `json:"related,omitempty"`
 }
 
+// Related is another location that a diagnostic refers to.
 type Related struct {
 	File    string `json:"file,omitempty"`
 	Range   *Range `json:"range,omitempty"`
 	Message string `json:"message"`
 }
 
-// Range counts lines and columns from 1, columns in code points; the end is behind
-// the last character, and the start where it is not known.
+// Range counts lines and columns from 1, columns in code points. End is exclusive, and equals Start if unknown.
 type Range struct {
 	Start Position `json:"start"`
 	End   Position `json:"end"`
 }
 
+// Position is one end of a Range.
 type Position struct {
 	Line int `json:"line"`
 	Col  int `json:"col"`
 }
 
+// NewFailure returns the document for an error.
 func NewFailure(err error) Failure {
 	e := AsError(err)
 	body := Error{
@@ -72,6 +76,7 @@ func NewFailure(err error) Failure {
 	return Failure{SchemaVersion: SchemaVersion, Error: body, Diagnostics: Diagnostics(model.Diagnostics(e))}
 }
 
+// Diagnostics converts diagnostics to their JSON form.
 func Diagnostics(list []model.Diagnostic) []Diagnostic {
 	var bodies []Diagnostic
 	for _, d := range list {
@@ -84,7 +89,7 @@ func Diagnostics(list []model.Diagnostic) []Diagnostic {
 	return bodies
 }
 
-// rangeOf is nil for a file as a whole.
+// rangeOf returns nil for a place without a line.
 func rangeOf(p model.Place) *Range {
 	if p.Line <= 0 {
 		return nil
@@ -97,7 +102,7 @@ func rangeOf(p model.Place) *Range {
 	return &Range{Start: start, End: end}
 }
 
-// AsError is err as the engine's error; a plain one is an AtlantideError.
+// AsError returns the *model.Error in err's chain, or an AtlantideError with err's message.
 func AsError(err error) *model.Error {
 	if e, ok := errors.AsType[*model.Error](err); ok {
 		return e

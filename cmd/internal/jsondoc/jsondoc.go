@@ -16,8 +16,8 @@ import (
 // SchemaVersion of every JSON document (cli.md 8).
 const SchemaVersion = 1
 
-// Print writes one document, indented, non-ASCII as it is, but for what is not seen or
-// what a terminal would act on: that is escaped, which says the same.
+// Print writes one indented document. Invisible and control characters are escaped; other
+// non-ASCII text is not.
 func Print(w io.Writer, document any) error {
 	var text bytes.Buffer
 	enc := json.NewEncoder(&text)
@@ -30,7 +30,7 @@ func Print(w io.Writer, document any) error {
 	return err
 }
 
-// Values is values as they were recorded: a float stays one.
+// Values encodes recorded values without losing their types: 1.0 stays a float.
 type Values map[string]any
 
 // MarshalJSON implements json.Marshaler.

@@ -1,7 +1,7 @@
-// Package logtext owns what the lines of a log may hold. An entry is one line, whatever
-// texts of a config, a provider or a server it repeats, and every character of it is seen.
+// Package logtext makes log entries safe to display. Each entry stays on one line and has its
+// invisible characters escaped, whatever text from a config, provider or server it contains.
 //
-// It must never know what is logged.
+// It must not know what is logged.
 package logtext
 
 import (
@@ -11,10 +11,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// JSON is an encoder of JSON whose texts say the same with every hidden character escaped.
+// JSON wraps a JSON encoder so that invisible characters are escaped. The decoded values do not change.
 func JSON(e zapcore.Encoder) zapcore.Encoder { return encoder{Encoder: e} }
 
-// Console is an encoder for people, which writes messages as they are and fields as JSON.
+// Console wraps a console encoder, which writes the message as plain text and the fields as JSON.
 func Console(e zapcore.Encoder) zapcore.Encoder { return encoder{Encoder: e, console: true} }
 
 type encoder struct {
@@ -29,7 +29,7 @@ func (e encoder) Clone() zapcore.Encoder {
 	return e
 }
 
-// EncodeEntry implements zapcore.Encoder. A stack trace is our own and keeps its lines.
+// EncodeEntry implements zapcore.Encoder. A stack trace is trusted and keeps its line breaks.
 func (e encoder) EncodeEntry(entry zapcore.Entry, fields []zapcore.Field) (*buffer.Buffer, error) {
 	if e.console {
 		entry.Message, entry.LoggerName = safetext.Line(entry.Message), safetext.Line(entry.LoggerName)

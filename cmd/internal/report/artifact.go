@@ -13,7 +13,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// ArtifactFile is an artifact as it lies in a file.
+// ArtifactFile is an artifact with the name, size and checksum of its file.
 type ArtifactFile struct {
 	name     string // as it was given
 	checksum string // hex SHA-256 of the file
@@ -27,10 +27,10 @@ func NewArtifactFile(name string, data []byte, a *ir.Artifact) *ArtifactFile {
 	return &ArtifactFile{name: name, checksum: hex.EncodeToString(sum[:]), bytes: len(data), Artifact: a}
 }
 
-// shortHashLength is how many digits of a hash people are shown.
+// shortHashLength is the number of hex digits of a hash in text output.
 const shortHashLength = 12
 
-// Summary is the line of a built artifact (cli.md 15).
+// Summary describes the artifact in one line (cli.md 15).
 func (f *ArtifactFile) Summary() string {
 	text := fmt.Sprintf("%s — %d nodes, hash %s…, pins %s", safetext.Name(f.name), len(f.Document.Nodes), f.Hash[:shortHashLength], pinsText(f.Pins, 0))
 	if len(f.ComponentPins) > 0 {
@@ -39,7 +39,7 @@ func (f *ArtifactFile) Summary() string {
 	return text
 }
 
-// pinsText writes pins as a config would, each cut to so many characters, 0 = whole.
+// pinsText formats pins as a dict, each truncated to cut characters unless cut is 0.
 func pinsText(pins map[string]string, cut int) string {
 	shown := make(map[string]any, len(pins))
 	for name, pin := range pins {
@@ -56,7 +56,7 @@ type artifactDocument struct {
 	SchemaVersion int                  `json:"schema_version"`
 	OK            bool                 `json:"ok"`
 	Artifact      string               `json:"artifact"`
-	Config        string               `json:"config,omitempty"` // of build
+	Config        string               `json:"config,omitempty"` // build only
 	Nodes         int                  `json:"nodes"`
 	IRHash        string               `json:"ir_hash"`
 	SHA256        string               `json:"sha256"`
@@ -77,7 +77,7 @@ func (f *ArtifactFile) PrintJSON(w io.Writer, config string, warnings []model.Di
 	})
 }
 
-// nonNil is {} where there is nothing.
+// nonNil returns a copy that encodes as {} rather than null when empty.
 func nonNil(pins map[string]string) map[string]string {
 	out := map[string]string{}
 	maps.Copy(out, pins)

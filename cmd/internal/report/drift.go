@@ -15,15 +15,15 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// Refresh is what a refresh found, and how it is told.
+// Refresh is the result of a refresh.
 type Refresh struct {
 	*apply.Drift
 
-	State          string // of the state
+	State          string // the label of the state
 	Wrote, Verbose bool
 }
 
-// driftLabels are how the kinds of a refresh are told.
+// driftLabels are the symbol, word and colour for each kind of finding.
 var driftLabels = map[string]struct {
 	sign, text string
 	part       plan.Part
@@ -33,7 +33,7 @@ var driftLabels = map[string]struct {
 	apply.Missing: {"-", "missing", plan.PartDelete},
 }
 
-// Text tells every resource by stack, and ends with how many differ (cli.md 7).
+// Text lists the resources by stack, followed by a summary (cli.md 7). failed is the error of the refresh, if any.
 func (r *Refresh) Text(s terminal.Screen, failed error) string {
 	var text strings.Builder
 	previous := ""
@@ -83,7 +83,7 @@ func (r *Refresh) summary(failed error) string {
 	return "Refresh: " + strings.Join(parts, ", ") + suffix
 }
 
-// driftDocument is what refresh prints as JSON (cli.md 8), also beside an error.
+// driftDocument is what refresh prints as JSON (cli.md 8), with or without an error.
 type driftDocument struct {
 	SchemaVersion int                  `json:"schema_version"`
 	OK            bool                 `json:"ok"`

@@ -10,10 +10,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// Sensitive stands for what is not shown.
+// Sensitive is printed in place of a sensitive value.
 const Sensitive = "(sensitive)"
 
-// coverageNote says how many inputs a read reported, where that is not all of them.
+// coverageNote says how many inputs were checked. It is empty if all were.
 func coverageNote(observed, unobserved int) string {
 	if unobserved == 0 {
 		return ""
@@ -21,15 +21,15 @@ func coverageNote(observed, unobserved int) string {
 	return fmt.Sprintf("  (%d of %d inputs checked)", observed, observed+unobserved)
 }
 
-// differenceLine is a field with the value that is expected and the one that was found.
+// differenceLine shows the expected and the actual value of a field.
 func differenceLine(field string, want, live any) string {
-	if want == Sensitive && live == Sensitive { // no field differs from itself
+	if want == Sensitive && live == Sensitive { // equal values here can only be placeholders
 		return fmt.Sprintf("      %s: %s → %s\n", safetext.Name(field), Sensitive, Sensitive)
 	}
 	return fmt.Sprintf("      %s: %s → %s\n", safetext.Name(field), plan.Shown(want), plan.Shown(live))
 }
 
-// namesLine is a line with names, none without any.
+// namesLine returns a labelled list of names, or "" if there are none.
 func namesLine(what string, names []string) string {
 	if len(names) == 0 {
 		return ""

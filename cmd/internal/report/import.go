@@ -16,16 +16,16 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// Import is what an import did, and how it is told.
+// Import is the result of an import.
 type Import struct {
 	*apply.ImportReport
 
-	State           string // of the state
+	State           string // the label of the state
 	Document        *ir.Document
 	DryRun, Verbose bool
 }
 
-// importLabels are how the statuses of an import are told.
+// importLabels are the symbol, word and colour for each status.
 var importLabels = map[string]struct {
 	sign, text string
 	part       plan.Part
@@ -40,8 +40,7 @@ var importLabels = map[string]struct {
 	apply.Blocked:        {sign: "x", text: "blocked", part: plan.PartDelete, refused: true},
 }
 
-// Text tells the answers in the order of the work, and ends with how many there are of
-// each outcome (cli.md 7).
+// Text lists the nodes in the order they were processed, followed by a summary (cli.md 7).
 func (i *Import) Text(s terminal.Screen) string {
 	width, verb := len(importLabels[apply.NotFound].text), "Imported: "
 	if i.DryRun {
@@ -75,7 +74,7 @@ func (i *Import) Text(s terminal.Screen) string {
 	return text.String()
 }
 
-// coverage says how much of a resource its read covered.
+// coverage says how many inputs of a node were checked.
 func (i *Import) coverage(n *apply.ImportedNode) string {
 	declared := i.Document.Node(n.NodeID)
 	if declared == nil || !importLabels[n.Status].read {
@@ -84,7 +83,7 @@ func (i *Import) coverage(n *apply.ImportedNode) string {
 	return coverageNote(len(declared.Properties)-len(n.Unobserved), len(n.Unobserved))
 }
 
-// importDocument is what import prints as JSON (cli.md 8), also where it failed.
+// importDocument is what import prints as JSON (cli.md 8), with or without an error.
 type importDocument struct {
 	SchemaVersion int            `json:"schema_version"`
 	OK            bool           `json:"ok"`
@@ -94,7 +93,7 @@ type importDocument struct {
 	Diagnostics []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
 }
 
-// PrintJSON prints the document; failed is what ended the import before its end.
+// PrintJSON prints the result, together with the error if failed is not nil.
 func (i *Import) PrintJSON(w io.Writer, warnings []model.Diagnostic, failed error) error {
 	document := importDocument{
 		SchemaVersion: jsondoc.SchemaVersion, OK: true, ImportReport: *i.ImportReport, State: i.State, Diagnostics: jsondoc.Diagnostics(warnings),
@@ -119,7 +118,7 @@ func (i *Import) PrintJSON(w io.Writer, warnings []model.Diagnostic, failed erro
 	return jsondoc.Print(w, document)
 }
 
-// Err is the error of an import that was refused in part; nil of any other.
+// Err returns an error if any node was refused.
 func (i *Import) Err() error {
 	if i.Refused == 0 {
 		return nil
@@ -133,7 +132,7 @@ func (i *Import) Err() error {
 	return err
 }
 
-// importableDocument is what import prints as JSON without a resource.
+// importableDocument is what import prints as JSON without NODE_ID.
 type importableDocument struct {
 	SchemaVersion int                  `json:"schema_version"`
 	OK            bool                 `json:"ok"`

@@ -11,14 +11,14 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// Output is an output as it is shown.
+// Output is a recorded output, ready to be printed.
 type Output struct {
 	Key    string
 	Value  any
-	Hidden bool // it is sensitive, and was not to be revealed
+	Hidden bool // sensitive and not revealed; Value is a placeholder
 }
 
-// Bare is a value for other programs: a text as it is, anything else as JSON.
+// Bare formats the value for other programs: a string without quotes, anything else as JSON.
 func (o Output) Bare() (string, error) {
 	if text, ok := o.Value.(string); ok {
 		return text, nil
@@ -49,7 +49,7 @@ type outputsDocument struct {
 	State         string                     `json:"state"`
 }
 
-// outputDocument is what it prints with one.
+// outputDocument is what output prints as JSON with a name.
 type outputDocument struct {
 	SchemaVersion int             `json:"schema_version"`
 	OK            bool            `json:"ok"`

@@ -21,7 +21,7 @@ type Preview struct {
 	Refused     error              // why the plan may not run; nil if it may
 }
 
-// Print shows a plan to people.
+// Print prints the warnings, the changes and the digest as text.
 func (p *Preview) Print(s terminal.Screen, options plan.TextOptions) error {
 	text, err := p.text(s, options)
 	if err != nil {
@@ -65,7 +65,7 @@ func (p *Preview) text(s terminal.Screen, options plan.TextOptions) (string, err
 	return text, err
 }
 
-// Unconfirmed are the nodes with something to do whose create was begun and not confirmed.
+// Unconfirmed lists the nodes with pending changes whose create was started but never confirmed.
 func (p *Preview) Unconfirmed() (ids []string) {
 	for i := range p.Changes {
 		c := &p.Changes[i]
@@ -76,8 +76,8 @@ func (p *Preview) Unconfirmed() (ids []string) {
 	return ids
 }
 
-// Digest is what an approval of the plan names; "" for one that is not whole. One that a
-// policy denies is.
+// Digest returns the digest that an approval names, or "" for an incomplete plan. A plan that a policy
+// denies is complete.
 func (p *Preview) Digest() (string, error) {
 	if p.SecretsSkipped || p.Refused != nil && !model.IsKind(p.Refused, model.PolicyViolationError) {
 		return "", nil
@@ -85,7 +85,7 @@ func (p *Preview) Digest() (string, error) {
 	return p.ChangesetDigest()
 }
 
-// paint puts a part of a plan into its colour.
+// paint colours a part of a plan.
 func paint(s terminal.Screen, part plan.Part, text string) string {
 	switch part {
 	case plan.PartCreate:

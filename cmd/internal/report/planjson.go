@@ -9,8 +9,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// planDocument is what plan prints as JSON (cli.md 8). The document of a plan that was
-// refused is a failure with the plan beside the error.
+// planDocument is what plan prints as JSON (cli.md 8). For a refused plan it has both the plan and the error.
 type planDocument struct {
 	SchemaVersion int                  `json:"schema_version"`
 	OK            bool                 `json:"ok"`
@@ -26,8 +25,8 @@ type planDocument struct {
 	Blocked       json.RawMessage      `json:"blocked"`
 	Secrets       json.RawMessage      `json:"secrets,omitempty"` // "skipped"
 	Digest        string               `json:"digest,omitempty"`
-	DryRun        *bool                `json:"dry_run,omitempty"` // of an apply that ended after its plan,
-	Applied       *bool                `json:"applied,omitempty"` // and of nothing else
+	DryRun        *bool                `json:"dry_run,omitempty"` // only for an apply that ran nothing
+	Applied       *bool                `json:"applied,omitempty"` // likewise
 	State         string               `json:"state"`
 	Diagnostics   []jsondoc.Diagnostic `json:"diagnostics,omitempty"`
 }
@@ -39,8 +38,7 @@ type PlanJSONOptions struct {
 	DryRun     bool // with NotApplied: it was a dry run
 }
 
-// PrintJSON prints a plan; of further, what a plan alone does not say is taken. A
-// plan that is refused ends the command.
+// PrintJSON prints the plan's document on standard output and its warnings on standard error.
 func (p *Preview) PrintJSON(con *terminal.Console, options PlanJSONOptions) error {
 	digest, err := p.Digest()
 	if err != nil {

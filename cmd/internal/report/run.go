@@ -37,7 +37,7 @@ func (r *Run) Text(s terminal.Screen, failed error) string {
 	return text
 }
 
-// changes lists what was done and stays, by stack.
+// changes lists, by stack, the changes that were not rolled back.
 func (r *Run) changes(s terminal.Screen) string {
 	lines := map[string]string{}
 	for _, list := range []struct {
@@ -65,7 +65,7 @@ func (r *Run) changes(s terminal.Screen) string {
 	return text.String()
 }
 
-// kept are the ids whose change was not undone, or not wholly.
+// kept filters out the nodes that were fully rolled back.
 func (r *Run) kept(ids []string) (kept []string) {
 	for _, id := range ids {
 		if _, failed := r.RollbackFailed[id]; failed || !slices.Contains(r.RolledBack, id) {
@@ -75,7 +75,7 @@ func (r *Run) kept(ids []string) (kept []string) {
 	return kept
 }
 
-// undone are the ids whose change is gone, sorted.
+// undone lists the nodes that were fully rolled back, sorted.
 func (r *Run) undone() (ids []string) {
 	for _, id := range r.RolledBack {
 		if _, failed := r.RollbackFailed[id]; !failed {
@@ -86,7 +86,7 @@ func (r *Run) undone() (ids []string) {
 	return slices.Compact(ids)
 }
 
-// untouched are the ids that nothing was done for, not even in the state.
+// untouched lists the nodes for which neither the resource nor the row changed.
 func (r *Run) untouched() (ids []string) {
 	for _, id := range r.Noop {
 		if _, waits := r.PutOff[id]; !waits && !slices.Contains(r.StateOnly, id) {
@@ -96,7 +96,7 @@ func (r *Run) untouched() (ids []string) {
 	return ids
 }
 
-// summary is the line of the whole run.
+// summary counts the changes in one line.
 func (r *Run) summary(failed error) string {
 	took := fmt.Sprintf("  (%.1fs)\n", r.Took.Seconds())
 	if r.Destroy && failed == nil {
@@ -124,7 +124,7 @@ func (r *Run) summary(failed error) string {
 	return verb + strings.Join(parts, ", ") + took
 }
 
-// downgrades are the replaces that turned out not to be needed.
+// downgrades lists the planned replaces that turned out to be unnecessary.
 func (r *Run) downgrades() string {
 	var text strings.Builder
 	for _, id := range slices.Sorted(maps.Keys(r.Downgraded)) {
@@ -149,7 +149,7 @@ func (r *Run) outputs() string {
 	return text.String()
 }
 
-// problems is what a person has to know of a run that went wrong, worst last (cli.md 7).
+// problems lists what went wrong and what to do about it, the most serious last (cli.md 7).
 func (r *Run) problems(s terminal.Screen) string {
 	var text strings.Builder
 	line := func(word, what string) {
@@ -223,7 +223,7 @@ func (r *Run) PrintJSON(w io.Writer, failed error) error {
 	})
 }
 
-// body is what the run did; nil where it ended before its first step.
+// body returns the report with sensitive outputs removed, or nil if the run ended before its first step.
 func (r *Run) body() *runBody {
 	if r.Report == nil {
 		return nil

@@ -62,7 +62,7 @@ func PrintRestore(out terminal.Screen, restore *engine.StateRestore, current *st
 	return err
 }
 
-// SnapshotSize says what a snapshot holds.
+// SnapshotSize is StateSize for a snapshot.
 func SnapshotSize(s *state.Snapshot) string { return StateSize(engine.CountState(s)) }
 
 // StateSize says how many nodes and outputs there are.

@@ -29,7 +29,7 @@ func PrintNodes(s terminal.Screen, list []engine.RecordedNode) error {
 	})
 }
 
-// driftedStatus stands for the status of a row that matches no hash.
+// driftedStatus is shown as the status of a row whose hash was cleared.
 const driftedStatus = "DRIFTED"
 
 func shownStatus(status string, drifted bool) string {
@@ -78,7 +78,7 @@ func PrintLocks(s terminal.Screen, holds []state.Hold) error {
 	return s.Table([]string{"NODE", "OWNER", "REMAINING"}, rows, nil)
 }
 
-// remaining is how long a hold lasts unless it is renewed.
+// remaining says how long a lock lasts unless it is renewed.
 func remaining(h state.Hold) string {
 	switch {
 	case h.Expired():

@@ -40,9 +40,9 @@ func NewStateNode(stateLabel, id string, row *state.Row, properties, outputs map
 	}
 }
 
-// Redact is fields without those that have something secret in them, as a plan has them: a
-// handle or a sealed value at any depth and, unless it is revealed, what the schema calls
-// sensitive, or derived says is made from a secret, and was recorded as it is.
+// Redact replaces secret values with Sensitive, by the same rules as a plan. A field is secret if it
+// contains a secret handle or a sealed value at any depth, if derived says it was computed from a
+// secret, or if the schema marks it sensitive and reveal is false.
 func Redact(fields map[string]any, schema *model.ResourceType, reveal bool, derived func(name string) bool) map[string]any {
 	shown := make(map[string]any, len(fields))
 	for name, v := range fields {
@@ -59,7 +59,7 @@ func Redact(fields map[string]any, schema *model.ResourceType, reveal bool, deri
 	return shown
 }
 
-// Text is the row as people read it, one field a line.
+// Text renders the node with one field per line.
 func (n *StateNode) Text(s terminal.Screen) string {
 	var b strings.Builder
 	line := func(name, value string) { fmt.Fprintf(&b, "  %-12s%s\n", name, value) }
@@ -99,7 +99,7 @@ func (n *StateNode) Text(s terminal.Screen) string {
 	return b.String()
 }
 
-// markerText is how what is no plain value is shown.
+// markerText renders placeholders and references, which are not quoted like plain values.
 func markerText(v model.Value) (string, bool) {
 	if v == Sensitive {
 		return Sensitive, true

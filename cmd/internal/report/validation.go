@@ -19,7 +19,7 @@ type Validation struct {
 	Warnings []model.Diagnostic
 }
 
-// Summary is the line of a config that compiles.
+// Summary describes the config in one line.
 func (v *Validation) Summary() string {
 	text := fmt.Sprintf("%s — %d resource(s)", safetext.Name(v.Config), len(v.Document.Nodes))
 	if len(v.EnvsSelected) > 0 {

@@ -9,17 +9,16 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// The forms in which outputs are variables of something else (cli.md 22); formatGitHub is
-// one of them: a line of the file that $GITHUB_OUTPUT or $GITHUB_ENV names.
+// Formats of Variables (cli.md 22).
 const (
 	FormatShell  = "shell"
 	FormatDotenv = "dotenv"
 	FormatGitHub = "github" // for the files named by $GITHUB_OUTPUT and $GITHUB_ENV
 )
 
-// Variables are outputs as variables, a value quoted so that its reader takes nothing in
-// it for more than text. What cannot be written so is an error, and so is what may not be
-// shown: a variable must not hold a word in place of a secret.
+// Variables renders outputs as variable assignments, quoted so that nothing in a value is interpreted.
+// A value that cannot be quoted safely is an error. So is a hidden one: a script must not get a
+// placeholder for a secret.
 func Variables(format string, recorded []Output) (string, error) {
 	var text strings.Builder
 	keys := map[string]string{}
@@ -50,8 +49,7 @@ func Variables(format string, recorded []Output) (string, error) {
 	return text.String(), nil
 }
 
-// variableName is STACK_NAME of a key, other characters than letters, digits and underscores
-// of ASCII replaced.
+// variableName turns a key into STACK_NAME, replacing everything but ASCII letters and digits with underscores.
 func variableName(key string) string {
 	name := strings.Map(func(r rune) rune {
 		if r == '_' || '0' <= r && r <= '9' || 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' {
@@ -65,7 +63,7 @@ func variableName(key string) string {
 	return name
 }
 
-// assignment is one variable; false where the format has no safe way to write the value.
+// assignment renders one variable. It returns false if the format cannot hold the value safely.
 func assignment(format, name, value string) (string, bool) {
 	switch format {
 	case FormatShell:
@@ -79,8 +77,7 @@ func assignment(format, name, value string) (string, bool) {
 	}
 }
 
-// dotenvQuoted quotes so that every reader of such files has one and the same text: they
-// differ in escapes, and in what they expand.
+// dotenvQuoted uses only quoting that all dotenv parsers agree on. They differ in escapes and expansion.
 func dotenvQuoted(value string) (string, bool) {
 	switch {
 	case !strings.ContainsAny(value, "'\\\r"):
@@ -91,8 +88,8 @@ func dotenvQuoted(value string) (string, bool) {
 	return "", false
 }
 
-// heredocDelimiter is a line that a value does not have. Who chooses the value cannot choose it: it
-// is made of the value's own digest.
+// heredocDelimiter returns a delimiter that does not occur in value. It is derived from the value's
+// hash, so that the value's author cannot choose it.
 func heredocDelimiter(value string) string {
 	sum := sha256.Sum256([]byte(value))
 	mark := "end_" + hex.EncodeToString(sum[:16])

@@ -14,7 +14,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// Console is the standard streams of a command: where it prints and where it asks.
+// Console is the standard streams of a command.
 type Console struct {
 	In       io.Reader
 	Out, Err Screen
@@ -25,8 +25,8 @@ func NewConsole(stdin io.Reader, stdout, stderr io.Writer) *Console {
 	return &Console{In: stdin, Out: NewScreen(stdout, os.Getenv), Err: NewScreen(stderr, os.Getenv)}
 }
 
-// Messages is where everything goes that is not the result: beside a JSON document nothing
-// stands on stdout (cli.md 8).
+// Messages returns the stream for banners and warnings. With JSON output that is stderr, because
+// stdout holds only the document (cli.md 8).
 func (con *Console) Messages(asJSON bool) Screen {
 	if asJSON {
 		return con.Err
@@ -47,8 +47,7 @@ func (con *Console) inputFD() int {
 
 var errDeclined = errors.New("not confirmed; nothing was done")
 
-// Confirm asks a question; any other answer than yes is an error. An interrupt ends the
-// wait.
+// Confirm asks a question and returns an error unless the answer is yes. It returns early if ctx is cancelled.
 func (con *Console) Confirm(ctx context.Context, question string) error {
 	fmt.Fprintf(con.Err, "%s [y/N]: ", safetext.Line(question))
 	answers := make(chan string, 1)
@@ -73,8 +72,8 @@ func (con *Console) Confirm(ctx context.Context, question string) error {
 	}
 }
 
-// AskSecret asks on the terminal without showing what is typed. An interrupt gives the
-// terminal back as it was.
+// AskSecret prompts for a value without echo. It restores the terminal if ctx is cancelled. The
+// console must be Interactive.
 func (con *Console) AskSecret(ctx context.Context, name string) (string, error) {
 	fd := con.inputFD()
 	before, err := term.GetState(fd)

@@ -16,16 +16,15 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// Screen is a stream that people may look at. On a terminal it has colours and a width;
-// elsewhere lines are left whole for what reads them.
+// Screen is an output stream. On a terminal it has colours and a width; elsewhere lines are not wrapped.
 type Screen struct {
 	io.Writer
 
 	Colour bool
-	Width  int // in characters; 0 = no limit
+	Width  int // in characters; 0 if the stream is not a terminal
 }
 
-// NewScreen looks at a stream once; NO_COLOR and a dumb terminal have no colour.
+// NewScreen detects a terminal and its width. NO_COLOR and TERM=dumb turn colours off.
 func NewScreen(w io.Writer, getenv func(string) string) Screen {
 	file, ok := w.(*os.File)
 	if !ok || !term.IsTerminal(int(file.Fd())) {
@@ -38,7 +37,7 @@ func NewScreen(w io.Writer, getenv func(string) string) Screen {
 	return s
 }
 
-// Style is a colour of a terminal.
+// Style is the ANSI escape sequence of a colour or weight.
 type Style string
 
 const (
@@ -53,7 +52,7 @@ const (
 	Removed Style = "\x1b[31m"
 )
 
-// Styled is text in a style, where there are colours.
+// Styled applies a style to text if the screen has colours.
 func (s Screen) Styled(style Style, text string) string {
 	if !s.Colour {
 		return text
@@ -61,7 +60,7 @@ func (s Screen) Styled(style Style, text string) string {
 	return string(style) + text + "\x1b[0m"
 }
 
-// Wrap is prose with each line broken between words where the width ends.
+// Wrap breaks lines between words to fit the screen's width.
 func (s Screen) Wrap(text string) string {
 	if s.Width == 0 {
 		return text
@@ -93,14 +92,13 @@ func (s Screen) wrapLine(line string) string {
 	return b.String()
 }
 
-// Multiline is a message whose further lines are marked as such: a CI service acts on
-// lines that begin with a command of its own, and a config may not write one.
+// Multiline escapes text and prefixes its continuation lines. CI services execute commands at the
+// start of a line, and a config must not be able to inject one.
 func Multiline(text string) string {
 	return strings.ReplaceAll(safetext.Lines(text), "\n", "\n  | ")
 }
 
-// Raw is a value for another program, which gets it as it is. A terminal is none: there it
-// is shown as all else is.
+// Raw returns text unchanged for a pipe or a file, and escaped for a terminal.
 func (s Screen) Raw(text string) string {
 	if s.Width == 0 {
 		return text
@@ -108,7 +106,7 @@ func (s Screen) Raw(text string) string {
 	return safetext.Lines(text)
 }
 
-// Message writes prose behind a word in a style.
+// Message prints a styled label followed by text, escaped and wrapped.
 func (s Screen) Message(word string, style Style, text string) {
 	lines := s.Wrap(word + " " + Multiline(text))
 	fmt.Fprintln(s, s.Styled(style, word)+strings.TrimPrefix(lines, word))
@@ -120,7 +118,7 @@ func (s Screen) Warning(text string) { s.Message("warning:", Notice, text) }
 // Note prints a Message with the label "note:".
 func (s Screen) Note(text string) { s.Message("note:", Notice, text) }
 
-// Success writes the closing line of a command, its first word in the colour of success.
+// Success prints the final line of a command, with its first word in green.
 func (s Screen) Success(word, text string) error {
 	_, err := fmt.Fprintln(s, s.Styled(Good, word)+strings.TrimPrefix(s.Wrap(word+" "+safetext.Line(text)), word))
 	return err

@@ -18,19 +18,18 @@ import (
 
 // File is a file that a command makes or replaces.
 type File struct {
-	what   string // as errors call it
-	shown  string // as it was given
+	what   string // how errors refer to it, such as "the artifact"
+	shown  string // the path as the user gave it
 	path   string // absolute, links followed
-	IsLink bool   // shown is a link
+	IsLink bool   // the given path is a symbolic link
 	mode   fs.FileMode
 }
 
-// newFileMode is what the umask takes from.
+// newFileMode is the mode of a new file, before the umask.
 const newFileMode fs.FileMode = 0o666
 
-// New is the file that was named for a result. It is looked at before the work is done:
-// its folder must be there, and what it replaces must be a plain file, and not one of
-// those that the result is made from.
+// New checks an output path before any work is done. Its folder must exist. If the file exists, it
+// must be a regular file and not one of inputs. what names the file in errors.
 func New(p *project.Project, what, given string, inputs ...string) (*File, error) {
 	f := &File{what: what, shown: given, path: p.Resolved(given), mode: newFileMode}
 	if given == "" {
@@ -40,7 +39,7 @@ func New(p *project.Project, what, given string, inputs ...string) (*File, error
 		return nil, f.WriteError(syscall.EINVAL)
 	}
 	if strings.HasPrefix(f.path, "/dev/") || strings.HasPrefix(f.path, "/proc/") {
-		return nil, f.WriteError(errNotRegular) // /dev/stdout may be a link to a file that somebody else writes
+		return nil, f.WriteError(errNotRegular) // /dev/stdout may link to a file that another process is writing
 	}
 	if err := p.Stays(model.AtlantideError, what, given); err != nil {
 		return nil, err
@@ -89,15 +88,14 @@ func (f *File) checkFolder() error {
 	return nil
 }
 
-// Write gives the file its content at once: whatever happens on the way, it is as it was or
-// holds data whole.
+// Write replaces the file atomically: it is either unchanged or holds all of data.
 func (f *File) Write(data []byte) error {
 	temporary := filepath.Join(filepath.Dir(f.path), "."+filepath.Base(f.path)+".tmp-"+rand.Text())
 	temp, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, f.mode)
 	if err != nil {
 		return f.WriteError(err)
 	}
-	defer func() { _ = os.Remove(temporary) }() // gone already where it was renamed
+	defer func() { _ = os.Remove(temporary) }() // fails harmlessly after the rename
 	_, err = temp.Write(data)
 	if err == nil {
 		err = temp.Sync()
@@ -112,7 +110,7 @@ func (f *File) Write(data []byte) error {
 	return nil
 }
 
-// WriteError names the file as it was given, and no other path of this machine.
+// WriteError wraps err. The message has the path as it was given and no other local path.
 func (f *File) WriteError(err error) *model.Error {
 	if p, ok := errors.AsType[*fs.PathError](err); ok {
 		err = p.Err

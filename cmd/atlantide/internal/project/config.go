@@ -11,8 +11,8 @@ type Config struct {
 	Text string
 }
 
-// Config reads the config of a command: the one given, which starts at the working
-// directory, else the project file's, which starts at the root (cli.md 6).
+// Config reads the given config, relative to the working directory. If given is empty it reads the one
+// in the project file, relative to the root (cli.md 6).
 func (p *Project) Config(given string) (Config, error) {
 	if given != "" {
 		data, err := p.Read("the config", given, maxConfigBytes)

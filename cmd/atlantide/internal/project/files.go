@@ -13,11 +13,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// A project may have been written by somebody who wants to read or write what else is on
-// this machine. So what its file names, and what is looked for by default, lies below the
-// root and is reached without links. A path of the command line is its user's: it may lie
-// anywhere, but one that lies in the project does not leave it by a link, since links there
-// are the project's again.
+// A project is untrusted: its author may try to read or write other files on this machine. Paths from
+// the project file and default paths must therefore be below the root and contain no symbolic links. A
+// path from the command line is the user's choice and may be anywhere. But if it is inside the project
+// it must not leave it through a link, because the project's author controls those links.
 
 var (
 	errLink    = errors.New("it is a link, or lies behind one; a project is used without following links, so put the file itself there")
@@ -28,7 +27,7 @@ var (
 	errChanged = errors.New("it changed while it was opened")
 )
 
-// relative is an absolute path from the root; false when it lies elsewhere.
+// relative makes an absolute path relative to the root. It returns false for a path outside the root.
 func (p *Project) relative(path string) (string, bool) {
 	for _, root := range []string{p.Root, followed(p.Root)} {
 		if rel, err := filepath.Rel(root, path); err == nil && filepath.IsLocal(rel) {
@@ -38,7 +37,7 @@ func (p *Project) relative(path string) (string, bool) {
 	return "", false
 }
 
-// followed is a path with its links followed, or as it is where that cannot be told.
+// followed resolves symbolic links, or returns the path unchanged if that fails.
 func followed(path string) string {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		return target
@@ -46,8 +45,8 @@ func followed(path string) string {
 	return path
 }
 
-// plain is where a path of the project lies, from the root, and what is there: nil where
-// nothing is yet. Outside of the root, and behind a link, nothing is looked at.
+// plain returns the path relative to the root and its file info, which is nil if the file does not
+// exist. A path outside the root or through a symbolic link is an error.
 func (p *Project) plain(path string) (rel string, info fs.FileInfo, err error) {
 	rel, inside := p.relative(path)
 	if !inside {
@@ -74,7 +73,7 @@ func (p *Project) plain(path string) (rel string, info fs.FileInfo, err error) {
 	return rel, info, nil
 }
 
-// readOwn reads a file of the project of at most limit bytes.
+// readOwn reads a regular file inside the project, of at most limit bytes.
 func (p *Project) readOwn(what, path, shown string, limit int64) ([]byte, error) {
 	rel, seen, err := p.plain(path)
 	if err == nil && seen == nil {
@@ -106,8 +105,7 @@ func (p *Project) readOwn(what, path, shown string, limit int64) ([]byte, error)
 	return readAll(file, what, shown, limit)
 }
 
-// Read reads a file of at most limit bytes that was named on the command line; what says
-// in an error what it is.
+// Read reads a file of at most limit bytes that was named on the command line. what names it in errors.
 func (p *Project) Read(what, given string, limit int64) ([]byte, error) {
 	path := p.Resolved(given)
 	if strings.ContainsRune(path, 0) {
@@ -122,7 +120,7 @@ func (p *Project) Read(what, given string, limit int64) ([]byte, error) {
 		}
 		return p.readOwn(what, followed(path), given, limit)
 	}
-	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // a pipe is not waited for
+	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // do not block on a named pipe
 	if err != nil {
 		return nil, cannotRead(what, given, err)
 	}
@@ -137,13 +135,13 @@ func (p *Project) Read(what, given string, limit int64) ([]byte, error) {
 	return readAll(file, what, given, limit)
 }
 
-// shellsOwn tells a descriptor that the shell opened for this command, as <(…) does.
+// shellsOwn reports whether the path is a descriptor that the shell opened, as <(…) does.
 func shellsOwn(path string) bool {
 	return path == "/dev/stdin" || strings.HasPrefix(path, "/dev/fd/") || strings.HasPrefix(path, "/proc/self/fd/")
 }
 
-// Stays refuses a path of the command line that lies in the project and leaves it by a link;
-// kind and what are of the error. What is not there yet is asked of its folder.
+// Stays refuses a path from the command line that is inside the project and leaves it through a
+// symbolic link. If the file does not exist, its folder is checked. kind and what go into the error.
 func (p *Project) Stays(kind model.Kind, what, given string) error {
 	path := p.Resolved(given)
 	if _, err := os.Lstat(path); err != nil {
@@ -186,8 +184,8 @@ func readAll(file *os.File, what, shown string, limit int64) ([]byte, error) {
 	return data, nil
 }
 
-// keptInside refuses a place of the project file, or of a default, that is not the project's
-// own; otherwise says how to name such a place instead.
+// keptInside refuses a configured or default path that is outside the project, goes through a link, or
+// is not a regular file. otherwise tells the user what to do instead.
 func (p *Project) keptInside(kind model.Kind, what, path, otherwise string) error {
 	_, info, err := p.plain(path)
 	if err == nil && info != nil {

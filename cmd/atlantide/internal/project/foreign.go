@@ -8,13 +8,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// worldWritable is the mode bit of what everybody on the machine may write.
+// worldWritable is the permission bit that lets every user write.
 const worldWritable fs.FileMode = 0o002
 
-// refuseForeign refuses a project file above the working directory that somebody else than
-// the user or root wrote, or could: it says what is evaluated, and where state and secrets
-// lie. Whoever may write /tmp would say so for all that work below it. A file in the working
-// directory was chosen by going there.
+// refuseForeign refuses a project file above the working directory if anyone but the user or root owns
+// it or can write it. The file selects the config, state and secrets, so one planted in /tmp would
+// control every command run below /tmp. A file in the working directory itself is the user's choice.
 func refuseForeign(at, shown string, euid int) error {
 	for _, path := range []string{at, filepath.Dir(at)} {
 		info, err := os.Lstat(path)

@@ -12,7 +12,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/tomltext"
 )
 
-// Limits of what the command line gives as inputs.
+// Size limits for inputs from the command line.
 const (
 	maxVarFileBytes = 1 << 20
 	maxVarFiles     = 100
@@ -23,18 +23,18 @@ const (
 type Inputs struct {
 	Values map[string]any
 
-	given []given        // on the command line, in its order, each name of a source once
-	under map[string]any // what a --var takes the place of
+	given []given        // in command-line order, each name once per source
+	under map[string]any // the values that a --var overrides
 }
 
 // given is a name that came from a --var or from the file of a --var-file.
 type given struct {
 	name string
-	file string // "" = a --var
+	file string // empty for a --var
 }
 
-// Inputs lays the values over one another: the project file's, then each file, then each
-// NAME=VALUE, whose value is always text (cli.md 4).
+// Inputs merges the inputs of the project file, then each file, then each NAME=VALUE; later ones win.
+// The value of a NAME=VALUE is always a string (cli.md 4).
 func (p *Project) Inputs(varFiles, vars []string) (*Inputs, error) {
 	in := &Inputs{Values: map[string]any{}, under: map[string]any{}}
 	table, _ := p.settings.table("inputs")
@@ -55,7 +55,7 @@ func (p *Project) Inputs(varFiles, vars []string) (*Inputs, error) {
 	return in, nil
 }
 
-// add takes values whose types a config knows.
+// add merges values, and refuses types that the language does not have.
 func (in *Inputs) add(source string, values map[string]any) error {
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		if key, ok := tomltext.Plain(values[name]); !ok {
@@ -111,9 +111,9 @@ func (in *Inputs) addVars(vars []string) error {
 	return nil
 }
 
-// Mistyped warns of each --var that a config read where it would have read something else
-// than text without it: the value of a file, else its default, whose types by Python's names
-// are given. A text is true unless it is empty, and a number that is text does not add up.
+// Mistyped warns about each --var that the config read in place of a non-string value from a file or a
+// default. The types of the defaults are given by their Python names. Such an input is a trap: "false"
+// is true, and "1" cannot be added to a number.
 func (in *Inputs) Mistyped(read map[string]any, defaults map[string]string) []model.Diagnostic {
 	var mistyped []model.Diagnostic
 	for _, g := range in.given {
@@ -143,9 +143,9 @@ func (in *Inputs) Mistyped(read map[string]any, defaults map[string]string) []mo
 	return mistyped
 }
 
-// Unread lists what the command line gave and a config did not read, in the order it
-// was given; read is what it did read, defaults included. strict takes the keys of files
-// as well, which otherwise may serve several configs, and makes all of them errors.
+// Unread warns about command-line inputs that the config did not read, in the order given. read holds
+// the inputs it did read, including defaults. strict turns the warnings into errors and also covers
+// the keys of files, which may otherwise be shared by several configs.
 func (in *Inputs) Unread(read map[string]any, strict bool) []model.Diagnostic {
 	known := slices.Sorted(maps.Keys(read))
 	var unread []model.Diagnostic

@@ -8,8 +8,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Renamed is an error with its files named from the working directory. The engine names
-// the config as it was given, and other files from the project's root.
+// Renamed makes the file names in an error relative to the working directory. The engine reports the
+// config as it was given, and other files relative to the project root.
 func (p *Project) Renamed(err error, config string) error {
 	e, ok := errors.AsType[*model.Error](err)
 	if !ok {
@@ -49,8 +49,8 @@ func (p *Project) renamedRelated(list []model.Related, config string) []model.Re
 	return renamed
 }
 
-// renamedFile leaves what is no file of the project, as the source of a built-in
-// component, as it is; an error about no place concerns the config as a whole.
+// renamedFile converts one file name. Names outside the project, such as a built-in component's, stay
+// unchanged. An error without a file is attributed to the config.
 func (p *Project) renamedFile(file, config string) string {
 	switch {
 	case file == "":

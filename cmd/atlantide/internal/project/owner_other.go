@@ -4,5 +4,5 @@ package project
 
 import "io/fs"
 
-// ownerOf knows no users here: folders of others are kept from us by other means.
+// ownerOf reports no owner: this platform protects other users' folders by other means.
 func ownerOf(fs.FileInfo) (uid int, known bool) { return 0, false }

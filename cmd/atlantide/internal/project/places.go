@@ -1,7 +1,8 @@
 package project
 
-// InEveryProfile is the project without a profile and under each that its file defines, as
-// far as these say where state and secrets lie: what is another profile's is the project's too.
+// InEveryProfile returns the project without a profile and with each defined profile, reduced to the
+// settings that locate state and secrets. The files of every profile need protection, not only the
+// selected one's.
 func (p *Project) InEveryProfile() []*Project {
 	profiles, _ := p.whole.table("profile")
 	base := p.whole.places()
@@ -19,8 +20,8 @@ func (p *Project) with(profile string, settings section) *Project {
 	return &other
 }
 
-// places are the settings that say where something lies, and nothing else: a file may define
-// very many profiles over very many settings.
+// places keeps only the settings that locate files. Copying all settings for each profile could take
+// quadratic memory.
 func (s section) places() section {
 	only := section{}
 	for _, key := range []string{"state", "secrets_key", "secrets_store"} {

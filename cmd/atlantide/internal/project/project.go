@@ -1,8 +1,3 @@
-// Package project reads what a command line works on: the project file with its
-// profiles, the config's text, the inputs, and where secrets lie (cli.md 2–4, 13).
-//
-// It owns where these are looked for, which one wins, and how large each may be. It must
-// never know a flag's spelling beyond messages, the language, or what a setting does.
 package project
 
 import (
@@ -26,22 +21,20 @@ const FileName = "atlantide.toml"
 // maxFileBytes bounds a project file.
 const maxFileBytes = 256 << 10
 
-// Project is the folder that a command works in, and what its project file says under
-// the profile that was asked for.
+// Project is a project folder and its settings under the selected profile.
 type Project struct {
-	Root    string // absolute
-	File    string // the project file as it is shown; "" = there is none
+	Root    string // the working directory, absolute
+	File    string // the project file as it is shown; empty if there is none
 	Profile string // "" = none
 
 	working  string // absolute
 	settings section
-	whole    section // what the file says, profiles included
+	whole    section // the whole file, including profiles
 }
 
-// Open finds the project of a working directory: the nearest folder, itself or above,
-// that has a project file, or else the directory alone with every setting at its
-// default. A profile that the file does not define is an error; without a file any
-// profile is empty.
+// Open loads the nearest project file in or above the working directory. Without one, that directory
+// is the root, all settings have their defaults and any profile is accepted. With one, an undefined
+// profile is an error.
 func Open(working, profile string) (*Project, error) {
 	p, err := found(working)
 	if err != nil {
@@ -55,7 +48,7 @@ func Open(working, profile string) (*Project, error) {
 	return p, err
 }
 
-// found is the project of a working directory, without a profile.
+// found finds, parses and checks the project file, without applying a profile.
 func found(working string) (*Project, error) {
 	p := &Project{Root: working, working: working}
 	at, err := find(working)
@@ -78,8 +71,8 @@ func found(working string) (*Project, error) {
 	return p, checkSettings(p.whole, p.File, data)
 }
 
-// find is the path of the nearest project file, "" when there is none. A link is one too,
-// which is refused when it is read.
+// find returns the path of the nearest project file, or "". A symbolic link counts, and is refused
+// later when it is read.
 func find(working string) (string, error) {
 	for dir := working; ; dir = filepath.Dir(dir) {
 		at := filepath.Join(dir, FileName)
@@ -88,8 +81,7 @@ func find(working string) (string, error) {
 		case err == nil && (info.Mode().IsRegular() || info.Mode()&fs.ModeSymlink != 0):
 			return at, nil
 		case err == nil, errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission) && dir != working:
-			// A folder of that name is no project file, and one above that may not be
-			// looked into has none for us.
+			// Skip a folder of that name, and a parent folder that cannot be searched.
 		default:
 			return "", cannotRead("the project file", at, err)
 		}
@@ -99,8 +91,7 @@ func find(working string) (string, error) {
 	}
 }
 
-// overlaid is the settings with those of a profile over them; the profiles themselves
-// are gone.
+// overlaid merges a profile over the top-level settings and drops the profile tables.
 func overlaid(settings section, profile, file string) (section, error) {
 	profiles, _ := settings.table("profile")
 	base := maps.Clone(settings)
@@ -122,7 +113,7 @@ func choice(profiles []string) string {
 	return "it defines: " + strings.Join(profiles, ", ")
 }
 
-// merged lays tables over tables at every depth; any other value replaces.
+// merged merges tables recursively. Any other value in over replaces the one in base.
 func merged(base, over section) section {
 	out := maps.Clone(base)
 	for key, value := range over {
@@ -136,7 +127,7 @@ func merged(base, over section) section {
 	return out
 }
 
-// section is a table of the project file, whose types checkSettings has seen to.
+// section is a table of the project file. checkSettings has verified the types of its values.
 type section map[string]any
 
 func (s section) text(key string) (string, bool) {
@@ -160,10 +151,10 @@ func (s section) tables() []string {
 	return keys
 }
 
-// MaxFuel is the most steps that an evaluation may be given (cli.md 6).
+// MaxFuel is the largest allowed step budget (cli.md 6).
 const MaxFuel = 100_000_000
 
-// Fuel is the budget of evaluation steps that the file sets, from 1 to MaxFuel; 0 = none is set.
+// Fuel returns the configured step budget, from 1 to MaxFuel, or 0 if it is not set.
 func (p *Project) Fuel() (int64, error) {
 	lang, _ := p.settings.table("lang")
 	fuel, found := lang["fuel"].(int64)
@@ -176,8 +167,7 @@ func (p *Project) Fuel() (int64, error) {
 	return fuel, nil
 }
 
-// shown is a path as messages have it: relative to the working directory where a short
-// way leads to it.
+// shown returns a path for messages: relative to the working directory if possible.
 func (p *Project) shown(path string) string {
 	rel, err := filepath.Rel(p.working, path)
 	if err != nil {
@@ -186,8 +176,7 @@ func (p *Project) shown(path string) string {
 	return rel
 }
 
-// Resolved is a path of this machine, absolute, that was given relative to the working
-// directory.
+// Resolved makes a path absolute, starting from the working directory.
 func (p *Project) Resolved(path string) string {
 	if filepath.IsAbs(path) {
 		return filepath.Clean(path)
@@ -207,8 +196,7 @@ func cannotRead(what, shown string, err error) *model.Error {
 	return userErrorf("cannot read %s %s: %w", what, sourcetree.Shown(shown), err)
 }
 
-// Profiles lists the profiles that the file of a working directory defines, nil when it
-// cannot be read.
+// Profiles lists the profiles of the project around a working directory, or nil if its file cannot be read.
 func Profiles(working string) []string {
 	p, err := found(working)
 	if err != nil {

@@ -7,31 +7,29 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/tomltext"
 )
 
-// Where the key and the store of secrets lie, unless the project file says so.
+// Default file names.
 const (
 	defaultState = "atlantide.db"
 	besideKey    = "atlantide.key"
 	besideStore  = "atlantide.secrets"
 )
 
-// Secrets are the settings of the secrets that a project's configs read (cli.md 2). Paths
-// start at the working directory.
+// Secrets are the project's secret settings (cli.md 2). Relative paths start at the working directory.
 type Secrets struct {
 	Key, Store string
-	Provider   string   // answers for a handle that names none; "" = none is set
+	Provider   string   // the default secret provider; may be empty
 	EnvAllow   []string // patterns of the variables that may be read
 	SSM        SSM
 }
 
-// SSM is how the parameter store of AWS is reached; "" = what AWS's own settings say.
+// SSM holds the settings for AWS Parameter Store. Empty fields fall back on the AWS SDK's configuration.
 type SSM struct{ Prefix, Region, Profile, Endpoint string }
 
 // envSecretsKey is the variable that names an install key anywhere on this machine.
 const envSecretsKey = "ATLANTIDE_SECRETS_KEY"
 
-// Secrets reads the settings. state is the local database that a command was given, which
-// key and store lie beside by default; "" = the project's. getenv reads the environment. With
-// an error come the places all the same.
+// Secrets returns the secret settings. By default key and store are next to the local database: state
+// if not empty, else the project's. Key and Store are filled in even if there is an error.
 func (p *Project) Secrets(state string, getenv func(string) string) (Secrets, error) {
 	key, err := p.secretsPlace("secrets_key", besideKey, state, "name a key that lies elsewhere in "+envSecretsKey)
 	if given := getenv(envSecretsKey); given != "" {
@@ -67,9 +65,9 @@ func (p *Project) Secrets(state string, getenv func(string) string) (Secrets, er
 	return s, nil
 }
 
-// secretsPlace is where the file of a setting lies: where the project file says, or else
-// beside the local database. It is refused where it is not the project's own or, beside a
-// database that a command was given, where a link of the project leads out.
+// secretsPlace returns the path of the key or the store: as configured, else next to the local
+// database. The path must be inside the project. Next to a database from --state, it must only not
+// escape through a link.
 func (p *Project) secretsPlace(setting, otherwise, state, next string) (string, error) {
 	if name, ok := p.settings.text(setting); ok && name != "" {
 		path := p.fromRoot(name)
@@ -79,7 +77,7 @@ func (p *Project) secretsPlace(setting, otherwise, state, next string) (string, 
 	if state == "" {
 		if table, _ := p.settings.table("state"); table == nil {
 			if err := p.KeepsState(); err != nil {
-				return p.near(path), err // which names what is wrong
+				return p.near(path), err // this error names the actual cause
 			}
 		}
 		return p.near(path), p.keptInside(model.SecretsError, "the file of secrets", path, next)
@@ -87,7 +85,7 @@ func (p *Project) secretsPlace(setting, otherwise, state, next string) (string, 
 	return p.near(path), p.Stays(model.SecretsError, "the file of secrets", p.near(path))
 }
 
-// ssm falls back on what the file says of AWS as a whole (cli.md 2).
+// ssm reads the Parameter Store settings, falling back on the top-level aws_* keys (cli.md 2).
 func (p *Project) ssm(table section) SSM {
 	setting := func(key string) string {
 		if text, ok := table.text(key); ok {
@@ -100,13 +98,12 @@ func (p *Project) ssm(table section) SSM {
 	return SSM{Prefix: prefix, Region: setting("region"), Profile: setting("profile"), Endpoint: setting("endpoint")}
 }
 
-// badAllow is an error, unlike other settings of a wrong type: what is allowed to be read
-// is nothing to guess at (SC-4).
+// badAllow returns the error for a malformed allow list. Access to variables is never guessed (SC-4).
 func (p *Project) badAllow(v any) error {
 	return model.Errorf(model.SecretsError, model.ClassUser, "[secrets.env] 'allow' in %s must be a list of patterns, as [\"APP_*\"], not %s", p.File, tomltext.TypeName(v))
 }
 
-// secretsFolder is where the local database lies or, with a store elsewhere, the root.
+// secretsFolder returns the folder of the local database, or the root if the backend is remote.
 func (p *Project) secretsFolder(state string) string {
 	if state != "" {
 		return filepath.Dir(p.Resolved(state))
@@ -118,7 +115,7 @@ func (p *Project) secretsFolder(state string) string {
 	return filepath.Dir(p.localState())
 }
 
-// near is a path of the project as messages have it; others stay absolute.
+// near returns a path for messages: relative if it is inside the project, else absolute.
 func (p *Project) near(path string) string {
 	if rel, err := filepath.Rel(p.Root, path); err != nil || !filepath.IsLocal(rel) {
 		return path
@@ -126,7 +123,7 @@ func (p *Project) near(path string) string {
 	return p.shown(path)
 }
 
-// fromRoot is a path of the project file, absolute.
+// fromRoot makes a path from the project file absolute.
 func (p *Project) fromRoot(name string) string {
 	if filepath.IsAbs(name) {
 		return filepath.Clean(name)

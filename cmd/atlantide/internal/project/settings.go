@@ -10,10 +10,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/tomltext"
 )
 
-// setting is what a key of the project file takes (cli.md 2).
+// setting describes the values that a key of the project file accepts (cli.md 2).
 type setting struct {
-	types    []string           // as tomltext.TypeName has them; nil = any
-	keys     map[string]setting // of its table; nil = whatever the reader of the table takes
+	types    []string           // names from tomltext.TypeName; nil allows any
+	keys     map[string]setting // of a table; nil leaves the check to its reader
 	each     *setting           // for every value of a table whose keys the user chooses
 	itemType string             // of every item of an array; empty allows any
 	unserved bool               // the key is specified, and nothing reads it yet
@@ -49,7 +49,7 @@ var settings = map[string]setting{
 	}},
 	"secrets": table(map[string]setting{
 		"provider": text, "prefix": text, "region": text, "profile": text, "endpoint": text,
-		"env": table(map[string]setting{"allow": {}}), // Secrets says what it must be
+		"env": table(map[string]setting{"allow": {}}), // checked by Secrets
 	}),
 	"lang":   table(map[string]setting{"fuel": integer}),
 	"inputs": anyTable,
@@ -62,8 +62,8 @@ var settings = map[string]setting{
 	"provider": later, "components": later,
 }
 
-// checkSettings refuses a key that nothing reads and a value that its key cannot take: ignored,
-// either would have a command work on something else than the file says.
+// checkSettings refuses unknown keys and values of the wrong type. Ignoring them would make a command
+// do something other than what the file says.
 func checkSettings(whole section, file string, data []byte) error {
 	c := checker{file: file, data: data}
 	base := maps.Clone(whole)
@@ -83,7 +83,7 @@ type checker struct {
 	data []byte
 }
 
-// check holds the table at path to its keys.
+// check validates the table at path against its allowed keys.
 func (c checker) check(values section, keys map[string]setting, path ...string) error {
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		at := append(slices.Clone(path), name)
@@ -133,7 +133,7 @@ func (c checker) errorf(path []string, format string, args ...any) *model.Error 
 	return tomltext.At(userErrorf(format, args...), c.file, c.data, path...)
 }
 
-// shownKey is a key as one finds it in the file: config, [state] backend, [secrets.env].
+// shownKey formats a key as it appears in the file: config, [state] backend, [secrets.env].
 func shownKey(path []string, v any) string {
 	header, key := path[:len(path)-1], path[len(path)-1]
 	if _, ok := v.(map[string]any); ok {
@@ -146,8 +146,8 @@ func shownKey(path []string, v any) string {
 	return shown
 }
 
-// meant is the hint for an unknown key: where a setting of that name stands, since a header above
-// a key takes it into its table, or a like name.
+// meant suggests a fix for an unknown key: the table it belongs in (a key easily ends up under the
+// wrong header), or a similar name.
 func meant(name string, path []string, keys map[string]setting) string {
 	within := ""
 	if len(path) > 1 && path[0] == "profile" {

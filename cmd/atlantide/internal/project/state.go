@@ -14,18 +14,18 @@ const (
 	BackendPostgres = "postgres"
 )
 
-// EnvDSN is the variable that a DSN comes from where the project file has none.
+// EnvDSN is the environment variable for the DSN, used if the project file sets none.
 const EnvDSN = "ATLANTIDE_STATE_DSN"
 
-// State is where a project's state lies, and how its lock behaves.
+// State holds the location of the state and the settings of its lock.
 type State struct {
 	Backend string
 	Path    string // of the local database, absolute
-	Shown   string // Path as it names the target (cli.md 5)
+	Shown   string // Path as the state's label shows it (cli.md 5)
 	DSN     string // of a postgres backend
-	DSNFile string // the project file that DSN is from, which anybody may have written; "" = the environment
+	DSNFile string // the untrusted project file that DSN came from; empty if it came from the environment
 	Schema  string // "" = the store's default
-	// Overridden is the remote backend that an explicit path beats, "" = none.
+	// Overridden is the remote backend that --state overrides, if any.
 	Overridden string
 
 	LockTTL, LockRenew *time.Duration // nil = not set
@@ -33,8 +33,7 @@ type State struct {
 	NodeTimeout        time.Duration  // 0 = not set
 }
 
-// State reads where the state lies. given is the local database that a command was told,
-// which beats the project file; "" = none. getenv reads the environment.
+// State returns the state settings. given is the path from --state; unless empty, it overrides the project file.
 func (p *Project) State(given string, getenv func(string) string) (State, error) {
 	table, _ := p.settings.table("state")
 	s := State{Backend: BackendLocal, LockTTL: table.seconds("lock_ttl"), LockRenew: table.seconds("lock_renew_interval"), LockSkewMargin: table.seconds("lock_skew_margin")}
@@ -75,10 +74,10 @@ func (p *Project) State(given string, getenv func(string) string) (State, error)
 	}
 }
 
-// LocalState is the local database that the file places, whatever backend it sets.
+// LocalState returns the absolute path of the project's local database, whichever backend is selected.
 func (p *Project) LocalState() string { return p.localState() }
 
-// KeepsState refuses a local database that the file places and that is not the project's own.
+// KeepsState refuses a configured or default local database that is not a regular file inside the project.
 func (p *Project) KeepsState() error {
 	what := "the local database"
 	if name, ok := p.settings.text("state"); ok && name != "" {
@@ -110,7 +109,7 @@ func (p *Project) postgresState(s *State, table section, getenv func(string) str
 	return nil
 }
 
-// seconds is a number of the table, nil when it is not set. A year is as good as any longer time.
+// seconds reads a duration in seconds, clamped to one year. It returns nil if the key is not set.
 func (s section) seconds(key string) *time.Duration {
 	const most = 365 * 24 * 60 * 60
 	var number float64
@@ -122,14 +121,14 @@ func (s section) seconds(key string) *time.Duration {
 	default:
 		return nil
 	}
-	if number != number { // not a number
+	if number != number { // NaN
 		return nil
 	}
 	d := time.Duration(max(-most, min(number, most)) * float64(time.Second))
 	return &d
 }
 
-// Parallelism is how many provider operations the file allows at once; 0 = it does not say.
+// Parallelism returns the configured limit on concurrent provider operations, or 0 if it is not set.
 func (p *Project) Parallelism() (int, error) {
 	n, ok := p.settings["parallelism"].(int64)
 	if !ok {
@@ -141,8 +140,8 @@ func (p *Project) Parallelism() (int, error) {
 	return int(n), nil
 }
 
-// MaxParallelism bounds what a run has in flight.
+// MaxParallelism is the largest allowed parallelism.
 const MaxParallelism = 256
 
-// Beside is a path in the working directory, absolute.
+// Beside returns the absolute path of a file in the working directory.
 func (p *Project) Beside(name string) string { return filepath.Join(p.working, name) }
