@@ -20,7 +20,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state/sqlite"
 )
 
-// appliedTexts are the configs of the tests of runs by their file's name.
+// appliedTexts are the configs of the run tests, by file name.
 var appliedTexts = map[string]string{
 	"infra.py": `from atlantide.core import SecretRef, Stack, concat, output
 from atlantide.providers.local import File
@@ -80,7 +80,7 @@ func inAppliedFolder(t *testing.T) string {
 	return dir
 }
 
-// TestRuns goes through the life of a few stacks, and compares all that is told.
+// TestRuns takes a few stacks through their life cycle and compares all output with golden files.
 func TestRuns(t *testing.T) {
 	dir := inAppliedFolder(t)
 	for _, c := range []struct {
@@ -133,8 +133,7 @@ func TestRuns(t *testing.T) {
 	}
 }
 
-// What is not confirmed beside a run that holds the lock is that run's. Another one waits for it
-// as long as it was told to.
+// While a run holds the lock, unconfirmed rows are attributed to it. A second run waits for --lock-timeout.
 func TestBesideALiveRun(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, "blocked", "a file where a folder would be")
@@ -163,7 +162,7 @@ func TestBesideALiveRun(t *testing.T) {
 	}
 }
 
-// What one plan prints, an apply, a deploy and a destroy can demand.
+// apply, deploy and destroy accept the digest that a plan printed.
 func TestExpect(t *testing.T) {
 	inAppliedFolder(t)
 	digestOf := func(args ...string) string {
@@ -200,7 +199,7 @@ func TestExpect(t *testing.T) {
 	demand("a destroy is expected alike", exitOK, "destroy", "-y", "--expect", gone)
 }
 
-// Two databases are two worlds, and what lies beside them goes with each.
+// Two databases are independent, and each has its own key and secrets.
 func TestStateOfAnotherPlace(t *testing.T) {
 	dir := inAppliedFolder(t)
 	for _, args := range [][]string{
@@ -237,7 +236,7 @@ func (c *cancelling) Write(p []byte) (int, error) {
 	return c.Buffer.Write(p)
 }
 
-// An interrupt in a run ends with what was undone, and with its own exit code.
+// An interrupted run reports its rollback and exits with 130.
 func TestInterruptedRun(t *testing.T) {
 	for _, form := range []string{formatText, formatJSON} {
 		t.Run(form, func(t *testing.T) {
@@ -300,14 +299,14 @@ func TestSignals(t *testing.T) {
 	}
 }
 
-// Who reads the output may leave: nothing begins after that, and a run ends as after an
-// interrupt, undone and with its lock given back.
+// When the output pipe closes nothing new starts, and a run rolls back and releases its lock as after
+// an interrupt.
 func TestOutputThatNobodyReads(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, "infra.py", strings.ReplaceAll(fleet, "range(100)", "range(3000)"))
 	for _, c := range []struct {
 		args  []string
-		until string // the last line that is read has it
+		until string // reading stops at the first line with this text
 	}{
 		{[]string{"plan", "infra.py"}, "create"},
 		{[]string{"apply", "infra.py", "-y"}, "create"},
@@ -322,7 +321,7 @@ func TestOutputThatNobodyReads(t *testing.T) {
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		if err := writer.Close(); err != nil { // the process has its own
+		if err := writer.Close(); err != nil { // the child has its own copy
 			t.Fatal(err)
 		}
 		for lines := bufio.NewScanner(reader); !strings.Contains(lines.Text(), c.until); {
@@ -333,7 +332,7 @@ func TestOutputThatNobodyReads(t *testing.T) {
 		if err := reader.Close(); err != nil {
 			t.Fatal(err)
 		}
-		_ = cmd.Wait() // the exit code is looked at
+		_ = cmd.Wait() // the exit code is checked below
 		if code := cmd.ProcessState.ExitCode(); code != exitBrokenPipe {
 			t.Errorf("%v until %q: exit code %d, want %d", c.args, c.until, code, exitBrokenPipe)
 		}
@@ -346,8 +345,7 @@ func TestOutputThatNobodyReads(t *testing.T) {
 	}
 }
 
-// What is told of an error after an interrupt is the error, unless the interrupt is all there
-// is to it.
+// After an interrupt, only errors caused by it are reported as an interrupt.
 func TestToldAfterAnInterrupt(t *testing.T) {
 	failed := model.Errorf(model.ProviderError, model.ClassUser, "the bucket is not empty")
 	cut := model.Errorf(model.StateError, model.ClassTransient, "the state could not be read: %w", context.Canceled)

@@ -18,7 +18,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/providers/aws/awstest"
 )
 
-// walkthrough is the config of the documents in the variant that they build (GR-4a).
+// walkthrough is the config whose artifact has a published checksum (GR-4a).
 const walkthrough = `from atlantide.core import Stack, output
 from atlantide.providers.local import File
 
@@ -43,7 +43,7 @@ for e in Config(Env, envs={"dev": {"region": "r"}, "prod": {"region": "r"}}).env
         File("a", path=e.name + ".txt", content=atlantide.input("text", "é"))
 `
 
-// asCommand is the variable under which the test binary is the command.
+// asCommand is the environment variable that makes the test binary run as the command.
 const asCommand = "ATLANTIDE_TEST_IS_THE_COMMAND"
 
 func TestMain(m *testing.M) {
@@ -81,7 +81,7 @@ func TestBuildTheWalkthrough(t *testing.T) {
 	}
 }
 
-// TestArtifactsInEveryForm tells what build and verify say of good and of bad.
+// TestArtifactsInEveryForm checks the output of build and verify for valid and invalid input.
 func TestArtifactsInEveryForm(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
@@ -130,8 +130,7 @@ func TestArtifactsInEveryForm(t *testing.T) {
 	}
 }
 
-// inForm compares all that a command line tells with a golden file. With --json, stdout is
-// one document.
+// inForm compares a command's output with a golden file. With --json, stdout must be one document.
 func inForm(t *testing.T, dir, name string, code int, args ...string) {
 	t.Helper()
 	stdout, stderr, got := atlantide(t.Context(), args...)

@@ -12,12 +12,11 @@ from atlantide.providers.random import Password
 with Stack("demo", region="r"):
 `
 
-// TestCanaryInShortenedErrors: an error that quotes a secret as a message does, cut short,
-// with its control characters replaced, or a part of it, tells nothing of it (EX-41, SC-17).
+// An error does not leak a secret that it quotes truncated, escaped or in part (EX-41, SC-17).
 func TestCanaryInShortenedErrors(t *testing.T) {
 	for _, c := range []struct {
 		reason, secret, config string
-		says                   string // around what is taken out
+		says                   string // the text around the redaction
 	}{
 		{"a path that is cut", "../../" + strings.Repeat(canary, 32), `    File("f", path=SecretRef("key"), content="x")`, "path '(redacted)…' is outside"},
 		{"a path with controls", canary + "\x01\n\x1b[31m/" + canary + "\x00", `    File("f", path=SecretRef("key"), content="x")`, "path '(redacted)"},

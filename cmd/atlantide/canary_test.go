@@ -18,8 +18,7 @@ import (
 // canary is a value that occurs nowhere else.
 const canary = "c4nary-5e7f19d3a0b8"
 
-// Where the canary is looked for as well: what hides a text from a search hides it from no
-// reader.
+// disguises returns encodings of the canary, which would leak it just as well.
 func disguises() [][]byte {
 	needles := [][]byte{
 		[]byte(canary), []byte(hex.EncodeToString([]byte(canary))),
@@ -49,9 +48,8 @@ output("password", password.result)
 output("sum", concat("of ", token.checksum))
 `
 
-// TestCanary goes through every command with a secret in everything that takes one, and
-// looks for it in all that is told and in all files, but in those that the secret was to be
-// written to (N-39, SC-17).
+// TestCanary runs every command with a secret wherever one is accepted. It must not appear in any
+// output or file, except the files it was meant to be written to (N-39, SC-17).
 func TestCanary(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
@@ -117,7 +115,7 @@ func TestCanary(t *testing.T) {
 	filesAre(t, dir, password)
 }
 
-// passwordIn is the password that was drawn, where it was written on purpose.
+// passwordIn reads the generated password from the file that is meant to hold it.
 func passwordIn(t *testing.T) string {
 	t.Helper()
 	text := read(t, "made/uses")
@@ -140,7 +138,7 @@ func clean(t *testing.T, where string, data []byte, further ...string) {
 	}
 }
 
-// filesAre scans every file beside those that hold the secret on purpose.
+// filesAre scans every file except those that are meant to hold the secret.
 func filesAre(t *testing.T, dir string, further ...string) {
 	t.Helper()
 	scanned := 0

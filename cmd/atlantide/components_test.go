@@ -74,7 +74,7 @@ func refusedRun(t *testing.T, mentions string) {
 func TestConfigsThatAreNoFiles(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, "locked/infra.py", greeting)
-	chmod(t, "..", 0o755) // nobody gets as far as here
+	chmod(t, "..", 0o755) // let the user nobody reach this folder
 	chmod(t, "locked", 0)
 	t.Cleanup(func() { chmod(t, "locked", 0o755) })
 	if err := syscall.Mkfifo("pipe.py", 0o600); err != nil {
@@ -101,8 +101,8 @@ func chmod(t *testing.T, name string, mode os.FileMode) {
 	}
 }
 
-// asNobody calls a function with the file rights of no user in particular, in a thread
-// that ends with it.
+// asNobody calls a function with the file permissions of the user nobody, on a thread that is
+// discarded afterwards.
 func asNobody(call func() (stdout, stderr string, code int)) (stdout, stderr string, code int) {
 	done := make(chan struct{})
 	go func() {

@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// The page on the command line shows what its config gives: who tries it gets the same
-// bytes, or the promise of that is broken.
+// The output shown in docs/cli.md is what its example config really produces.
 func TestThePageShowsWhatItsConfigGives(t *testing.T) {
 	page := read(t, filepath.Join(packageFolder, "..", "..", "docs", "cli.md"))
 	config := regexp.MustCompile("(?s)```python\n(.*?)```").FindStringSubmatch(page)
@@ -35,7 +34,7 @@ func TestThePageShowsWhatItsConfigGives(t *testing.T) {
 	}
 }
 
-// Every setting that the page shows is one.
+// The project files shown in docs/cli.md are valid.
 func TestThePageShowsAProjectFile(t *testing.T) {
 	page := read(t, filepath.Join(packageFolder, "..", "..", "docs", "cli.md"))
 	files := regexp.MustCompile("(?s)```toml\n(.*?)```").FindAllStringSubmatch(page, -1)

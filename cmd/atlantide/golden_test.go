@@ -37,8 +37,8 @@ def make(name):
 make("m")
 `
 
-// TestForms tells the same findings in every form. The project lies in a repository,
-// and its names hold what URIs and workflow commands give a meaning to.
+// TestForms prints the same diagnostics in every format. The project is inside a repository, and its
+// paths have characters that are special in URIs and workflow commands.
 func TestForms(t *testing.T) {
 	repository := t.TempDir()
 	t.Chdir(repository)
@@ -114,7 +114,7 @@ func oneDocument(t *testing.T, text string) map[string]any {
 	return document
 }
 
-// atlantide runs the command line in this process, with nothing to read.
+// atlantide runs a command line in this process, with empty standard input.
 func atlantide(ctx context.Context, args ...string) (stdout, stderr string, code int) {
 	return atlantideReading(ctx, "", args...)
 }

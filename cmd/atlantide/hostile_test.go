@@ -13,8 +13,8 @@ import (
 
 const sentinel = "sentinel-of-a-private-file"
 
-// hostileRepository is a new working directory beside a file that no command may show or
-// write. The file is one that every reader of text would quote in an error.
+// hostileRepository creates a working directory next to a file that no command may read or write. Any
+// parser would quote that file in its error.
 func hostileRepository(t *testing.T) (private string) {
 	t.Helper()
 	t.Setenv("HOSTILE_TEST", sentinel+" =") // in /proc/self/environ of a process that this one starts
@@ -26,8 +26,7 @@ func hostileRepository(t *testing.T) (private string) {
 	return private
 }
 
-// A repository that somebody else wrote reads nothing of this machine through a command, and
-// writes nothing outside of itself.
+// An untrusted repository cannot make a command read or write files outside it.
 func TestHostileRepository(t *testing.T) {
 	planted := func(name string) func(*testing.T, string) {
 		return func(t *testing.T, private string) { t.Helper(); link(t, private, name) }
@@ -93,7 +92,7 @@ func TestHostileRepository(t *testing.T) {
 	}
 }
 
-// What evaluates only asks nobody, whatever hosts a project file names.
+// Commands that only evaluate contact no host, whatever the project file says.
 func TestEvaluationAsksNobody(t *testing.T) {
 	var config net.ListenConfig
 	host, err := config.Listen(t.Context(), "tcp", "127.0.0.1:0")
@@ -137,5 +136,5 @@ func TestEvaluationAsksNobody(t *testing.T) {
 	if _, _, code := atlantide(t.Context(), "plan"); code != exitError {
 		t.Error("plan needs its state")
 	}
-	<-asked // the host would have been seen
+	<-asked // proves that a request would have been noticed
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// importedConfig declares what inImportFolder finds in part.
+// importedConfig declares resources, some of which exist in inImportFolder.
 const importedConfig = `from atlantide.core import Stack
 from atlantide.providers.aws import Vpc
 from atlantide.providers.local import File, Null
@@ -27,7 +27,7 @@ with Stack("net", region="r"):
     Vpc("main", cidr_block="10.0.0.0/16")
 `
 
-// inImportFolder is a project with resources that nothing records.
+// inImportFolder creates a project whose resources exist but are not recorded.
 func inImportFolder(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -141,8 +141,8 @@ func TestNothingLeftToImport(t *testing.T) {
 	}
 }
 
-// What is not as declared is told with both values, unless one is of a secret. It is refused or,
-// on demand, imported for the next plan to update.
+// A difference from the config is shown with both values, unless one is secret. The import is refused,
+// or with --allow-drift the next plan updates the resource.
 func TestImportOfWhatDiffers(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)

@@ -32,12 +32,12 @@ with Stack("fleet", region="r"):
 // stopAfter is how many files a run has written when it is stopped.
 const stopAfter = 20
 
-// A run that is stopped in the middle for longer than its lock lasts, and resumed when
-// another one has done all, writes nothing over that. What a stop between the guard and the
-// system call lets through all the same, it names.
+// A run is paused until its lock expires, and resumed after another run has finished. It must not
+// overwrite that run's files. If it was paused between the guard and the system call, it must report
+// the late write.
 func TestResumedRunWritesNothing(t *testing.T) { resumed(t, 64) }
 
-// resumed is one round, for so many calls at once.
+// resumed runs one round at the given parallelism.
 func resumed(t *testing.T, parallelism int) {
 	t.Helper()
 	t.Chdir(t.TempDir())
@@ -47,7 +47,7 @@ func resumed(t *testing.T, parallelism int) {
 		t.Fatalf("exit code %d: %s%s", code, stdout, stderr)
 	}
 
-	// Of the loser alone: a lock that is so short is lost by itself where a machine is busy.
+	// Only the paused run gets a short lock, which a busy machine could lose by accident.
 	write(t, project.FileName, "[state]\nlock_ttl = 3\n")
 	loser := start(t, "apply", "infra.py", "-y", "--json", "--var", "text=loser", "-p", strconv.Itoa(parallelism))
 	for written := stopAfter; ; written++ {
@@ -56,7 +56,7 @@ func resumed(t *testing.T, parallelism int) {
 		if unlocked(t) {
 			break
 		}
-		loser.signal(syscall.SIGCONT) // nobody takes over from who stands in a transaction
+		loser.signal(syscall.SIGCONT) // paused inside a transaction, it would block the takeover
 	}
 	write(t, project.FileName, "")
 	var told string
@@ -92,7 +92,7 @@ func resumed(t *testing.T, parallelism int) {
 	}
 }
 
-// holding are the nodes whose files have a content.
+// holding lists the nodes whose files have the given content.
 func holding(t *testing.T, content string) (ids []string) {
 	t.Helper()
 	for i := range fleetSize {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Twenty rounds each, from one call at a time to more than a machine has processors for.
+// Twenty rounds at each parallelism, from 1 to more than the machine has processors.
 func TestResumedRunWritesNothingOftenEnough(t *testing.T) {
 	for _, parallelism := range []int{1, 10, 64} {
 		for round := range 20 {

@@ -156,7 +156,7 @@ func TestExpandVarFlag(t *testing.T) {
 	}
 }
 
-// An environment variable stands for the option that is not given.
+// An environment variable applies when its flag is not given.
 func TestEnvironment(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, project.FileName, "config = 'a.py'\n[profile.b]\nconfig = 'b.py'\n"+

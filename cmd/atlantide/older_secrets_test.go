@@ -46,8 +46,8 @@ func sealedOlder(t *testing.T, text string) {
 	}
 }
 
-// ST-22, ST-23: what release 0.3 sealed opens with its key, before its database is converted
-// and after; without the key nothing is converted, and none is made.
+// ST-22, ST-23: values sealed by release 0.3 can be read with their key before and after the
+// conversion. Without the key nothing is converted and no key is generated.
 func TestSealedByAnOlderRelease(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, project.FileName, "")

@@ -54,7 +54,7 @@ func TestOutput(t *testing.T) {
 	}
 }
 
-// breakConfig leaves neither a config that compiles nor components that are what is pinned.
+// breakConfig breaks both the config and the vendored components.
 func breakConfig(t *testing.T) {
 	t.Helper()
 	write(t, "infra.py", "while True:\n")
@@ -64,7 +64,7 @@ func breakConfig(t *testing.T) {
 	}
 }
 
-// The revealed password is the one value everywhere, and stands in no other output.
+// The revealed password is the same in every format, and appears in no other output.
 func TestRevealedOutput(t *testing.T) {
 	inRecordedFolder(t)
 	bare, stderr, code := atlantide(t.Context(), "output", "password", "--reveal")

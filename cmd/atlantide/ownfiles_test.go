@@ -10,7 +10,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 )
 
-// ownTexts are configs of files at the path that they are given.
+// ownTexts are configs that access a file at a given path.
 var ownTexts = map[string]string{
 	"evil.py": `from atlantide.core import Stack
 from atlantide.providers.local import File
@@ -28,8 +28,8 @@ with Stack("demo", region="r"):
 `,
 }
 
-// inOwnFolder is a project with a secret, a lock of components and a repository, in a folder
-// that is worked in by another name than its own.
+// inOwnFolder creates a project with a secret, a lock file and a repository, and enters it by an alias
+// of its folder.
 func inOwnFolder(t *testing.T, settings string) (name, target string) {
 	t.Helper()
 	dir := t.TempDir()
@@ -50,7 +50,7 @@ func inOwnFolder(t *testing.T, settings string) (name, target string) {
 	return name, target
 }
 
-// untouched are files of a project with these settings that only people write.
+// untouched returns the project's files that no command may change.
 func untouched(settings string) map[string]string {
 	return map[string]string{project.FileName: settings, "atlantide.lock": "", ".git/config": "[core]\n"}
 }
@@ -73,8 +73,8 @@ func mustFail(t *testing.T, says string, args ...string) {
 	}
 }
 
-// What the project keeps of itself is no file of a config or an artifact, wherever its
-// settings put it and however its path is spelled; after the attempt all works as before.
+// No config or artifact can access the project's own files, wherever they are and however the path is
+// spelled. The project still works after the attempt.
 func TestNoConfigTouchesWhatIsTheProjectsOwn(t *testing.T) {
 	for _, c := range []struct {
 		name, settings string
@@ -132,7 +132,7 @@ func TestNoConfigTouchesWhatIsTheProjectsOwn(t *testing.T) {
 	}
 }
 
-// A row may name a file that only became the project's own.
+// A row may name a file that has since become one of the project's own.
 func TestNoStateDeletesWhatIsTheProjectsOwn(t *testing.T) {
 	inOwnFolder(t, "")
 	mustRun(t, "apply", "one.py", "-y", "-var", "path=taken.db")
@@ -145,7 +145,7 @@ func TestNoStateDeletesWhatIsTheProjectsOwn(t *testing.T) {
 	mustRun(t, "destroy", "-y", "--state", "taken.db")
 }
 
-// However its path is spelled, a file is one object: what goes does not take along what comes.
+// Two spellings of a path are one object, so deleting the old node must not delete the new node's file.
 func TestAFileIsOneObjectInEverySpelling(t *testing.T) {
 	for _, spelling := range []string{"./f.txt", "x/../f.txt", "$NAME/f.txt", "$REAL/f.txt", "$NAME/x/../f.txt", "../project/f.txt"} {
 		for _, c := range []struct {

@@ -122,7 +122,7 @@ func TestPlan(t *testing.T) {
 	}
 }
 
-// planIs compares all that one plan tells, its digest apart, with a golden file.
+// planIs runs a command and compares its normalised output with a golden file.
 func planIs(t *testing.T, dir, name string, code int, args ...string) (stdout string) {
 	t.Helper()
 	stdout, stderr, got := atlantide(t.Context(), args...)
@@ -136,8 +136,8 @@ func planIs(t *testing.T, dir, name string, code int, args ...string) (stdout st
 	return stdout
 }
 
-// inEveryForm runs one case of a command in each form, in a folder that is prepared anew, and
-// compares what is told with its golden file.
+// inEveryForm runs a command in each format, each time in a fresh folder, and compares the output with
+// a golden file.
 func inEveryForm(t *testing.T, command, name string, forms []string, prepare func(*testing.T) (dir string), code int, args []string) {
 	t.Helper()
 	for _, form := range forms {
@@ -157,8 +157,7 @@ func inEveryForm(t *testing.T, command, name string, forms []string, prepare fun
 
 var tookForm = regexp.MustCompile(`\(\d+\.\ds\)`)
 
-// told is all that a command wrote, but for what is another in every run: a digest, the
-// time it took, and the folder of the project.
+// told joins a command's output and masks what varies between runs: digests, durations and the project folder.
 func told(dir, stdout, stderr string) string {
 	text := fmt.Sprintf("stdout:\n%sstderr:\n%s", stdout, stderr)
 	text = digestForm.ReplaceAllString(text, "sha256:…")
@@ -166,8 +165,7 @@ func told(dir, stdout, stderr string) string {
 	return strings.ReplaceAll(text, dir+string(filepath.Separator), "PROJECT/")
 }
 
-// The digest is one and the same in text, in JSON, in another process and folder, and
-// another one whenever another thing would be done.
+// The digest is the same in text and JSON and across processes and folders, and differs whenever the changes do.
 func TestThePlannedDigest(t *testing.T) {
 	inPlanFolder(t)
 	self, err := os.Executable()
@@ -194,7 +192,7 @@ func TestThePlannedDigest(t *testing.T) {
 	}
 	t.Chdir(t.TempDir())
 	write(t, "elsewhere.py", planTexts["many.py"]+"# a comment\n")
-	// Another install has another key and another secret; a create tells neither.
+	// Another installation has another key and secret; the digest of a create depends on neither.
 	if _, stderr, code := atlantide(t.Context(), "secret", "set", "app/key", "other"); code != exitOK {
 		t.Fatal(stderr)
 	}
@@ -206,8 +204,8 @@ func TestThePlannedDigest(t *testing.T) {
 	}
 }
 
-// TestPlanOfWhatIsRecorded shows what only a recorded state brings about: updates, value by
-// value, a refused plan, and unchanged resources.
+// TestPlanOfWhatIsRecorded covers plans against an existing state: updates, a refused plan and
+// unchanged resources.
 func TestPlanOfWhatIsRecorded(t *testing.T) {
 	const before = `from atlantide.core import Lifecycle, Stack
 from atlantide.providers.local import File

@@ -17,7 +17,7 @@ import (
 	"golang.org/x/term"
 )
 
-// openTerminal is a new terminal: what a person types and sees, and what a program reads.
+// openTerminal opens a pseudo-terminal and returns the user's end and the program's end.
 func openTerminal(t *testing.T) (person, program *os.File) {
 	t.Helper()
 	person, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)

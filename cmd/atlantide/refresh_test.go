@@ -17,8 +17,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/providers/providertest"
 )
 
-// recordedConfig leaves a state with something of everything: resources that are read in
-// whole, in part and not at all, outputs of two stacks, plain and sealed.
+// recordedConfig has resources that can be read fully, partly and not at all, and plain and sealed
+// outputs in two stacks.
 const recordedConfig = `from atlantide.core import Stack, output
 from atlantide.providers.local import File, Null
 from atlantide.providers.random import Password
@@ -170,9 +170,8 @@ func TestWhatARefreshRecords(t *testing.T) {
 	}
 }
 
-// A refresh that writes waits for its lock like any run, and one that only looks does not.
-// A file that was changed elsewhere is told by its checksum, which its content gives: a refresh
-// records it, a plan has nothing to do, and says how to repair it. An import refuses it.
+// A file changed from outside is detected by its checksum. A refresh records it; a plan has nothing to
+// do and says how to repair it; an import refuses it.
 func TestContentChangedElsewhere(t *testing.T) {
 	const id = "web:local.File:page"
 	inRecordedFolder(t)
@@ -234,8 +233,8 @@ func TestRefreshAndTheLock(t *testing.T) {
 	}
 }
 
-// contentsProvider is a provider whose reads also tell what stands in a file, as those of a cloud
-// tell how something is configured.
+// contentsProvider also returns a file's content from Read, as a cloud provider returns a resource's
+// configuration.
 type contentsProvider struct{ providertest.Provider }
 
 func (p contentsProvider) Read(ctx context.Context, r *model.Request) (model.Observed, bool, error) {
@@ -257,8 +256,8 @@ func (r contentsRegistry) Provider(name string) (model.Provider, bool) {
 	return providertest.Serve(contentsProvider{providertest.Flatten(p.(providers.Provider))}), ok
 }
 
-// withContents does the work of a command where reads tell what stands in files. An error
-// that the command itself has not told fails the test.
+// withContents runs work in a workspace that uses contentsProvider. An error that was not already
+// printed fails the test.
 func withContents(t *testing.T, work func(a *app, w *workspace) error) (stdout, stderr string, code int) {
 	t.Helper()
 	var out, errs bytes.Buffer
@@ -287,8 +286,8 @@ File("key", path="out/key.txt", content=SecretRef("app/key"))
 File("page", path="out/page.txt", content="one")
 `
 
-// An input that differs is told with both values, unless a secret stands or stood in it; with
-// --write it is recorded, and the next plan puts it right.
+// A drifted input is shown with both values unless either is secret. --write records it, and the next
+// plan corrects it.
 func TestRefreshOfInputs(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
@@ -324,7 +323,7 @@ func TestRefreshOfInputs(t *testing.T) {
 	}
 }
 
-// The end of the command interrupts a refresh; it says what may be recorded by then.
+// An interrupted refresh says what it may have recorded.
 func TestRefreshInterrupted(t *testing.T) {
 	inRecordedFolder(t)
 	ctx, cancel := context.WithCancel(t.Context())

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestWhatAPlanFindsLeftToDo: names that shift keep their objects in a local database, and
-// outputs alone are something to do (DF-21, X-59).
+// Chained renames keep their objects in a local database, and a change of outputs alone counts as a
+// change (DF-21, X-59).
 func TestWhatAPlanFindsLeftToDo(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const head = "from atlantide.core import Lifecycle, output\nfrom atlantide.providers.local import File, Null\n"

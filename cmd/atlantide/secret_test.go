@@ -100,8 +100,7 @@ func TestSecretsAndTheirKey(t *testing.T) {
 	set("it is a link")
 }
 
-// T-217d, SC-6: the parameter store of AWS is there where it is chosen, and the stores of this
-// machine always; to choose it asks it nothing.
+// T-217d, SC-6: ssm is available only when selected, the local providers always. Selecting ssm makes no request.
 func TestSecretProviders(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for name, value := range map[string]string{

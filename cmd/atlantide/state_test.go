@@ -28,7 +28,7 @@ const (
 	sealedText    = "hunter2-hunter2"
 )
 
-// desk is a project folder whose state has one kind of store.
+// desk is a test project whose state is in one kind of store.
 type desk struct {
 	t      *testing.T
 	dir    string
@@ -60,7 +60,7 @@ func newDesk(t *testing.T, store, settings string) *desk {
 	return d
 }
 
-// opened is the state that a command opens which is told the local database path, "" = none.
+// opened opens the state as a command with --state path would; path may be empty.
 func (d *desk) opened(path string) *target {
 	d.t.Helper()
 	a := newApp(strings.NewReader(""), io.Discard, io.Discard)
@@ -143,8 +143,7 @@ var (
 	seconds      = regexp.MustCompile(`\b\d+s\b`)
 )
 
-// run runs a command and compares what it tells with a golden file, which is the same for
-// every store.
+// run runs a command and compares its output with a golden file that all stores share.
 func (d *desk) run(name string, code int, args ...string) (stdout string) {
 	d.t.Helper()
 	stdout, stderr, got := atlantide(d.t.Context(), append([]string{"state"}, args...)...)
@@ -155,7 +154,7 @@ func (d *desk) run(name string, code int, args ...string) (stdout string) {
 	return stdout
 }
 
-// neutral is a text without what differs between two runs of a command.
+// neutral masks what varies between two runs of a command.
 func (d *desk) neutral(text string) string {
 	text = strings.ReplaceAll(text, d.target.Label, "LABEL")
 	text = strings.ReplaceAll(text, d.dir, "FOLDER")
@@ -186,7 +185,7 @@ func (d *desk) hold(owner string) lease.Handle {
 	return h
 }
 
-// sameState compares all but what a store writes by itself.
+// sameState compares two states, ignoring fields that the store sets.
 func sameState(t *testing.T, reason string, want, got *state.Snapshot) {
 	t.Helper()
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmpopts.IgnoreFields(state.Snapshot{}, "Serial"), cmpopts.IgnoreFields(state.Row{}, "Epoch", "UpdatedAt")); diff != "" {
@@ -226,7 +225,7 @@ func TestStateIsListedAndShown(t *testing.T) {
 	})
 }
 
-// What is sealed is not given out with another key, and nothing is without one.
+// A sealed value is not revealed with the wrong key or without one.
 func TestStateRevealsWithItsKeyAlone(t *testing.T) {
 	onBothStores(t, func(d *desk) {
 		record(t, d.target, d.recorded())
@@ -243,7 +242,7 @@ func TestStateRevealsWithItsKeyAlone(t *testing.T) {
 	})
 }
 
-// What the schema calls sensitive does not show, even where it was recorded as it is.
+// A sensitive field is hidden even if it was recorded unsealed.
 func TestStateHidesWhatWasNotSealed(t *testing.T) {
 	onBothStores(t, func(d *desk) {
 		batch := d.recorded()
@@ -258,7 +257,7 @@ func TestStateHidesWhatWasNotSealed(t *testing.T) {
 	})
 }
 
-// A row that anybody wrote steers no terminal and no CI service.
+// A hostile row cannot inject terminal escapes or CI commands.
 func TestStateOfHostileNames(t *testing.T) {
 	onBothStores(t, func(d *desk) {
 		id := "demo:local.Null:\x1b[2J\n::error::x\u202e"
@@ -357,7 +356,7 @@ func TestStateUnlock(t *testing.T) {
 	})
 }
 
-// Item 109: what writes, or has to see a state that stands still, waits for nobody.
+// Item 109: commands that need the lock fail at once if it is held.
 func TestStateThatIsLocked(t *testing.T) {
 	onBothStores(t, func(d *desk) {
 		record(t, d.target, d.recorded())

@@ -22,7 +22,7 @@ func TestStateCheck(t *testing.T) {
 	})
 }
 
-// A key is not the right one because it is there.
+// A key that exists may still be the wrong one.
 func TestStateCheckWithAnotherKey(t *testing.T) {
 	inRecordedFolder(t) // with a password in it
 	if stdout, _, code := atlantide(t.Context(), "state", "check"); code != exitOK {
@@ -48,7 +48,7 @@ func TestStateCheckOfABrokenDatabase(t *testing.T) {
 	d.run("check-broken", exitError, "check")
 }
 
-// A server that does not answer is one failure; the rest is told as well, and no password.
+// An unreachable server fails one check. The others still run, and no password is printed.
 func TestStateCheckWithoutAServer(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, project.FileName, "[state]\nbackend = 'postgres'\ndsn = 'postgres://me:do-not-tell@127.0.0.1:1/x?connect_timeout=2'\n")
@@ -63,7 +63,7 @@ func TestStateCheckWithoutAServer(t *testing.T) {
 	}
 }
 
-// A project file has no file read through its DSN; the environment is the user's own.
+// A DSN from the project file cannot name files; one from the environment can.
 func TestStateOfADSNThatOpensFiles(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const dsn = "postgres://me:do-not-tell@127.0.0.1:1/x?connect_timeout=2&sslrootcert=/dev/null/none"
@@ -87,8 +87,7 @@ func TestStateWithoutAJournal(t *testing.T) {
 	})
 }
 
-// Items 60 and 112: the local database that a command is told beats everything, which is
-// a warning, and no part of a document.
+// Items 60 and 112: --state overrides the backend, with a warning that stays out of the JSON document.
 func TestStateThatIsNamed(t *testing.T) {
 	d := remoteDesk(t, "[profile.prod]\n")
 	record(t, d.opened("other.db"), d.recorded())
@@ -110,7 +109,7 @@ func TestStateThatIsNamed(t *testing.T) {
 	}
 }
 
-// The command that a list of locks names is one that a shell takes as it is meant.
+// The suggested unlock command is correctly quoted for a shell.
 func TestUnlockCommands(t *testing.T) {
 	for _, c := range []struct{ reason, profile, path, owner, want string }{
 		{"plain words", "", "", "build-7-0123456789ab", "atlantide state unlock --owner build-7-0123456789ab"},

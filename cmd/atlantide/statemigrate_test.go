@@ -83,7 +83,7 @@ func TestStateMigrationsThatAreRefused(t *testing.T) {
 	newDesk(t, project.BackendLocal, "").run("migrate-no-remote", exitError, "migrate", "-y")
 }
 
-// What is sealed opens with the same key alone: one that is looked for elsewhere is told.
+// A migration says so if the install key will be looked for at another path.
 func TestStateMigrationTellsOfTheKey(t *testing.T) {
 	d := remoteDesk(t, "")
 	mkdir(t, "data")

@@ -57,7 +57,7 @@ func TestStateBackupAndRestore(t *testing.T) {
 
 var defaultName = regexp.MustCompile(`^atlantide-state-1-\d{8}T\d{6}Z\.atlas-state$`)
 
-// Item 104: a snapshot takes the place of no other file, unless it is told to.
+// Item 104: a snapshot overwrites a file only with --force.
 func TestStateBackupFiles(t *testing.T) {
 	onBothStores(t, func(d *desk) {
 		record(t, d.target, d.recorded())
@@ -149,7 +149,7 @@ func TestStateRestoreOfWhatIsNoSnapshot(t *testing.T) {
 	})
 }
 
-// A snapshot of one store is one of every store, and of release 0.3 too.
+// A snapshot can be restored into any store, as can one from release 0.3.
 func TestStateSnapshotsGoEverywhere(t *testing.T) {
 	onBothStores(t, func(d *desk) {
 		record(t, d.target, d.recorded())

@@ -27,10 +27,9 @@ var attacks = []string{
 	`\u202e\x1b\\`, "\\\u202e", `"]; click n0 href "javascript:alert(1)"`, "%%{init: {}}%%<script>&lt;&#8238;</script>`$$", "\u3164\u2800\u00a0", "'\"\\N{x}",
 }
 
-// FuzzSurfaces holds the law of everything that the command line prints: whatever a name,
-// a value, an input, an error or a line of a config holds, every character that comes out
-// is seen, every line end is ours, JSON says what was meant, and two names are not shown
-// alike.
+// FuzzSurfaces checks all output against hostile names, values, inputs, errors and source lines: every
+// character is visible, no line break is injected, JSON decodes to the original, and different names
+// look different.
 func FuzzSurfaces(f *testing.F) {
 	for i, attack := range attacks {
 		f.Add(attack, attacks[(i+1)%len(attacks)])
@@ -47,7 +46,7 @@ func FuzzSurfaces(f *testing.F) {
 	})
 }
 
-// seen checks an output that consists of lines.
+// seen fails if the output has invisible characters or an injected line.
 func seen(t *testing.T, what, output string) {
 	t.Helper()
 	if !safetext.Seen(strings.ReplaceAll(output, "\n", "")) {
@@ -86,7 +85,7 @@ func checkCommands(t *testing.T, name, other string) {
 	}
 }
 
-// rendered are the texts of one name in which nothing else differs.
+// rendered returns the output of each renderer for a name, with all else fixed.
 func rendered(name string) map[string]string {
 	var table, failed bytes.Buffer
 	a := newApp(strings.NewReader(""), &table, io.Discard)
@@ -106,7 +105,7 @@ func rendered(name string) map[string]string {
 	}
 }
 
-// checkRenderers feeds what no config can hold, as a state or a provider may.
+// checkRenderers passes text that a config cannot produce, but a state or a provider can.
 func checkRenderers(t *testing.T, name, other string) {
 	t.Helper()
 	mine, theirs := rendered(name), rendered(other)
@@ -146,7 +145,7 @@ func checkRenderers(t *testing.T, name, other string) {
 	checkDocument(t, strings.ToValidUTF8(name, "?"), strings.ToValidUTF8(other, "?"))
 }
 
-// checkDocument holds that JSON says what was meant.
+// checkDocument checks that JSON output decodes to the original values.
 func checkDocument(t *testing.T, name, value string) {
 	t.Helper()
 	var out bytes.Buffer

@@ -42,14 +42,14 @@ with Stack("storm-%d", region="eu-north-1"):
 `
 )
 
-// edits are how often the other tenant edits, and worst how long one edit may take.
+// The number of edits by the other tenant, and the time limit for each.
 const (
 	edits = 20
 	worst = 3 * time.Second
 )
 
-// An edit of one tenant never waits behind what another one keeps the operator busy with.
-// Here a figure of time is what is demanded.
+// One tenant's edit never waits behind another tenant's load. The requirement is a latency, so this
+// test asserts on time.
 func TestEditBesideStorm(t *testing.T) {
 	town := newTown(t)
 	address := town.operate()
@@ -159,7 +159,7 @@ func (w *town) ready(s *v1alpha1.Stack, patience time.Duration) {
 	})
 }
 
-// measure edits a Stack several times, one after the other, and holds each edit to the worst.
+// measure edits a Stack several times in a row and checks each edit against the time limit.
 func (w *town) measure(s *v1alpha1.Stack, when string, round int) {
 	w.Helper()
 	took := make([]time.Duration, edits)

@@ -32,10 +32,9 @@ const (
 	stopAfter = 20  // of them are written when the operator is stopped
 )
 
-// An operator that is stopped in the middle of a run for longer than its lock lasts, and
-// resumed when another one has applied the next edit, writes nothing over that. What a stop
-// between the guard and the system call lets through all the same, an Event names. Twenty
-// rounds each, from one call at a time to as many as a Stack may have.
+// An operator is paused during a run until its lock expires, and resumed after another one has applied
+// the next edit. It must not overwrite those files. If it was paused between the guard and the system
+// call, an Event must name the late write. Twenty rounds at each parallelism, from 1 to the maximum.
 func TestResumedOperatorWritesNothing(t *testing.T) {
 	for _, parallelism := range []int32{1, 10, 64} {
 		for round := range 20 {
@@ -44,8 +43,8 @@ func TestResumedOperatorWritesNothing(t *testing.T) {
 	}
 }
 
-// So it is with a leader and one that stands by: the leader that is resumed finds that it is
-// none any more, and has something to say all the same.
+// The same with leader election: the resumed operator finds that it is no longer the leader, and still
+// reports its run.
 func TestResumedLeaderWritesNothing(t *testing.T) {
 	newRivals(t, "--leader-elect").round(64)
 }
@@ -71,7 +70,7 @@ func newRivals(t *testing.T, more ...string) *rivals {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The Leases lie in it as well, so that no other test's operator meets these.
+	// The namespace also holds the Leases, to keep other tests' operators away.
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "team-"}}
 	if err := c.Create(t.Context(), ns); err != nil {
 		t.Fatal(err)
@@ -156,7 +155,7 @@ func (v *rivals) applied(s *v1alpha1.Stack) {
 	})
 }
 
-// holding are the names of the nodes whose files have a content.
+// holding lists the nodes whose files have the given content.
 func (v *rivals) holding(s *v1alpha1.Stack, content string) (names []string) {
 	v.Helper()
 	for i := range fleetSize {
@@ -171,7 +170,7 @@ func (v *rivals) holding(s *v1alpha1.Stack, content string) (names []string) {
 	return names
 }
 
-// named is what Events say of a Stack's late writes, each name with a comma behind it.
+// named returns the late writes that a Stack's Events name, each followed by a comma.
 func (v *rivals) named(s *v1alpha1.Stack) (notes string) {
 	v.Helper()
 	var events eventsv1.EventList
@@ -235,7 +234,7 @@ func (o *operator) signal(s syscall.Signal) {
 	}
 }
 
-// lost waits until a run has ended with its lock, and then for the end of the process.
+// lost waits for a run to report its lost lock, and then for the process to exit.
 func (o *operator) lost() {
 	o.Helper()
 	gone := false

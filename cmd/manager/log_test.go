@@ -10,7 +10,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// The log of the operator shows what tenants wrote and never obeys it.
+// The operator's log escapes text from tenants.
 func TestLogShowsTextOfTenants(t *testing.T) {
 	const hostile = "a\x1b[2J\r\n{\"level\":\"error\"}\u202e\u2028\u009b\u200b\U000e0041b"
 	for _, format := range []string{"json", "console"} {

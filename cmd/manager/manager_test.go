@@ -29,7 +29,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
-// asManager is the variable under which the test binary is the operator.
+// asManager is the environment variable that makes the test binary run as the operator.
 const asManager = "ATLANTIDE_TEST_IS_THE_MANAGER"
 
 func TestMain(m *testing.M) {

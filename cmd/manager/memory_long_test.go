@@ -26,7 +26,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
-// What the shipped Deployment allows, and what the operator makes of it.
+// The memory limit of the shipped Deployment, and the budget derived from it.
 const (
 	containerLimit = 1 << 30
 	softLimit      = containerLimit / 100 * 85
@@ -42,8 +42,8 @@ const (
 		"for i in range(200):\n    Null(f'n{i}', triggers={'v': interpolate('{0}' * 260, f.content)})\n"
 )
 
-// An operator under the shipped limit outlives what tenants do to its memory: at the first
-// sight of their Stacks, steady after a restart, edited, and destroyed.
+// Under the shipped memory limit the operator survives memory-hungry Stacks as they are created, idle
+// after a restart, edited and destroyed.
 func TestMemoryOfTheProcess(t *testing.T) {
 	for _, c := range []struct {
 		reason string
@@ -76,7 +76,7 @@ func TestMemoryOfTheProcess(t *testing.T) {
 	}
 }
 
-// Nor do values that would be far larger than what they are made from.
+// It also survives values that expand far beyond the size of their source.
 func TestMemoryOfValues(t *testing.T) {
 	m := newMachine(t)
 	m.start()

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A document says what it was given, and holds nothing that a terminal acts on.
+// A document decodes to its input and contains no terminal control characters.
 func TestPrint(t *testing.T) {
 	given := map[string]any{"text": "é ✓ \u202e right to left \u009b2J \x7f <b> \n", "key\u2066": "x"}
 	var out bytes.Buffer

@@ -16,8 +16,7 @@ import (
 
 const hostile = "a\x1b[2J\r\nERROR forged\u202e\u2028\u009b\u200b\U000e0041b"
 
-// Law: an entry is one line in which every character is seen, whatever it repeats, and
-// JSON still says what was logged.
+// An entry is one line of visible characters whatever is logged, and JSON decodes to the original.
 func FuzzEntry(f *testing.F) {
 	f.Add(hostile)
 	f.Add("\xff\x7f\\u202e")

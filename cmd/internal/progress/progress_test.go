@@ -11,7 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
 )
 
-// On a terminal a run says how far it is, and leaves nothing of that behind.
+// On a terminal the line follows the run and is erased at the end.
 func TestProgress(t *testing.T) {
 	var out bytes.Buffer
 	l := New(terminal.Screen{Writer: &out, Width: 30}, 1)

@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// What a shell reads of any value is that value.
+// A shell reads every value back unchanged.
 func TestShellQuoting(t *testing.T) {
 	shell, err := exec.LookPath("sh")
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// On a terminal tables have a head, and words that stand out do so.
+// On a terminal a table has a header and colours.
 func TestTableOnATerminal(t *testing.T) {
 	var out strings.Builder
 	s := Screen{Writer: &out, Colour: true, Width: 80}

@@ -11,8 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// hostile is a project below a folder with a file that is none of its business, and what a
-// file system can lead there with.
+// hostile creates a project, a file outside it, and links that lead to that file.
 func hostile(t *testing.T) (root string) {
 	t.Helper()
 	dir := folder(t, map[string]string{"private": "sentinel", "home/x": "", "repo/" + FileName: "", "repo/sub/real": "real", "repo/folder/x": ""})
@@ -27,7 +26,7 @@ func hostile(t *testing.T) (root string) {
 	return root
 }
 
-// What a project file names, by which trick it leads out, and what is said of it.
+// tricks are paths by which a project file could escape, with the expected errors.
 var tricks = []struct{ reason, name, mentions string }{
 	{"a file beside the project", "../private", "outside of the project"},
 	{"the same on a way round", "sub/../../private", "outside of the project"},
@@ -82,7 +81,7 @@ func TestProjectFileStaysInside(t *testing.T) {
 	}
 }
 
-// What nobody named lies in the project too, and may be planted there.
+// Default paths are checked too, because an attacker can plant links there.
 func TestDefaultPlacesStayInside(t *testing.T) {
 	for _, c := range []struct {
 		planted string
@@ -109,7 +108,7 @@ func TestDefaultPlacesStayInside(t *testing.T) {
 	}
 }
 
-// A path of the command line is its user's; in the project, links are the project's.
+// A path from the command line may be anywhere, but must not escape through a link in the project.
 func TestGivenPaths(t *testing.T) {
 	root := hostile(t)
 	p, err := Open(root, "")

@@ -31,7 +31,7 @@ func TestForeignProjectFile(t *testing.T) {
 			_, err := Open(sub, "")
 			check(t, err, c.mentions)
 			_, err = Open(dir, "")
-			check(t, err, "") // whoever goes there means it
+			check(t, err, "") // the user chose this working directory
 			if c.mentions != "" && Profiles(sub) != nil {
 				t.Error("its profiles are listed")
 			}

@@ -27,8 +27,7 @@ func TestInputs(t *testing.T) {
 	}
 }
 
-// What wins does not depend on how much is given: the last --var, else the last file,
-// else the project.
+// The last --var wins, else the last file, else the project file, however many are given.
 func TestPrecedence(t *testing.T) {
 	names := rapid.SampledFrom([]string{"a", "b", "c"})
 	values := rapid.MapOf(names, rapid.SampledFrom([]string{"1", "2", "3"}))
@@ -106,7 +105,7 @@ func TestRefusedInputs(t *testing.T) {
 	refused(t, err, "[inputs] in "+FileName, "'d'")
 }
 
-// A --var is text: it is told where the config would have read something else without it.
+// A --var is a string, so overriding a value of another type gives a warning.
 func TestMistyped(t *testing.T) {
 	dir := folder(t, map[string]string{FileName: "[inputs]\nports = [80]\nteam = 'blue'\n", "v.toml": "size = 3\n"})
 	p, err := Open(dir, "")

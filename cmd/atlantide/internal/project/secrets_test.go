@@ -43,7 +43,7 @@ func TestSecretSettings(t *testing.T) {
 	}
 }
 
-// What may be read is nothing to guess at.
+// A malformed allow list is an error.
 func TestRefusedPatterns(t *testing.T) {
 	for _, allow := range []string{"'A_*'", "['A_*', 1]", "true"} {
 		_, err := opened(t, "[secrets.env]\nallow = "+allow, "").Secrets("", noEnvironment)

@@ -21,7 +21,7 @@ func TestStateSettings(t *testing.T) {
 		name, reason, text, given string
 		env                       func(string) string
 		want                      State
-		refused                   string // mentions; "" = it is not
+		refused                   string // part of the expected error; empty for success
 	}{
 		{name: "nothing", reason: "a database at the root", env: noEnvironment, want: State{Backend: BackendLocal, Path: "ROOT/atlantide.db", Shown: "ROOT/atlantide.db"}},
 		{name: "another file", reason: "from the root", text: "state = 'sub/x.db'", env: noEnvironment, want: State{Backend: BackendLocal, Path: "ROOT/sub/x.db", Shown: "ROOT/sub/x.db"}},
