@@ -209,7 +209,7 @@ func (c *applyCommand) execute(ctx context.Context, w *workspace, at *target, p 
 	started := time.Now()
 	result, err := w.engine.Apply(ctx, request)
 	if err != nil {
-		err = w.Renamed(c.run.explainPlanDrift(err), p.source.Config)
+		err = w.RelativeError(c.run.explainPlanDrift(err), p.source.Config)
 	}
 	if err == nil && result.Report == nil {
 		return c.printNothingLeft(p)

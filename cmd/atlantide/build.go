@@ -66,11 +66,11 @@ func (w *workspace) build(e *evaluated, to string) (*report.ArtifactFile, error)
 	}
 	pins, err := engine.ComponentPins(w.tree)
 	if err != nil {
-		return nil, w.Renamed(err, "")
+		return nil, w.RelativeError(err, "")
 	}
 	data, err := w.engine.Build(e.Compilation, engine.BuildOptions{ComponentPins: pins})
 	if err != nil {
-		return nil, w.Renamed(err, e.Config)
+		return nil, w.RelativeError(err, e.Config)
 	}
 	if err := file.Write(data); err != nil {
 		return nil, err

@@ -85,7 +85,7 @@ func (w *workspace) evaluate(ctx context.Context, o *configFlags, flags *pflag.F
 		Inputs: inputs.Values, DefaultTags: o.defaultTags, Envs: o.envs, Fuel: fuel, Source: w.tree,
 	})
 	if err != nil {
-		return nil, hintRepeatedEnv(w.Renamed(err, config.Name), o.envs)
+		return nil, hintRepeatedEnv(w.RelativeError(err, config.Name), o.envs)
 	}
 	w.log.Named("config").Debug("evaluated",
 		zap.String("config", config.Name), zap.Int("resources", len(compilation.Document.Nodes)), zap.String("hash", compilation.Hash), zap.Duration("took", time.Since(start)))
@@ -93,7 +93,7 @@ func (w *workspace) evaluate(ctx context.Context, o *configFlags, flags *pflag.F
 	if o.strictInputs && len(unread) > 0 {
 		return nil, diagnosticsError(unread)
 	}
-	warnings := w.RenamedAll(compilation.Diagnostics, config.Name)
+	warnings := w.RelativeDiagnostics(compilation.Diagnostics, config.Name)
 	return &evaluated{Compilation: compilation, Config: config.Name, Warnings: slices.Concat(warnings, unread, inputs.Mistyped(compilation.Inputs, compilation.InputTypes))}, nil
 }
 

@@ -97,7 +97,7 @@ var renderings = map[string]rendering{
 func (w *workspace) render(ctx context.Context, e *evaluated, marks map[string]graph.Mark, render rendering) ([]byte, error) {
 	g, err := w.engine.Graph(e.Compilation)
 	if err != nil {
-		return nil, w.Renamed(err, e.Config)
+		return nil, w.RelativeError(err, e.Config)
 	}
 	return render(ctx, g, marks)
 }

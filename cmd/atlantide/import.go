@@ -119,7 +119,7 @@ func (c *importCommand) importInto(ctx context.Context, w *workspace, e *evaluat
 	c.runs.writes = !c.dryRun
 	result, failed := w.engine.Import(ctx, request)
 	if result == nil {
-		return w.Renamed(failed, e.Config)
+		return w.RelativeError(failed, e.Config)
 	}
 	i := &report.Import{ImportReport: result, State: at.Label, Document: e.Document, DryRun: c.dryRun, Verbose: c.verbose}
 	if c.format.json {

@@ -38,8 +38,8 @@ type runMonitor struct {
 // interrupted turns a cancellation into an InterruptedRunError. Other errors stay as they are, as does
 // a run's own report of what it rolled back.
 func (m *runMonitor) interrupted(err error) error {
-	waited := !m.writes && errors.Is(err, state.ErrUnavailable) // the interrupt may be why the store seemed unavailable
-	if model.IsKind(err, model.InterruptedRunError) || !waited && !errors.Is(err, context.Canceled) {
+	unavailable := !m.writes && errors.Is(err, state.ErrUnavailable) // the interrupt may be why the store seemed unavailable
+	if model.IsKind(err, model.InterruptedRunError) || !unavailable && !errors.Is(err, context.Canceled) {
 		return err
 	}
 	message := "interrupted: nothing was changed"
@@ -60,12 +60,12 @@ func (m *runMonitor) stateEngine(p *project.Project, settings project.State) (*e
 
 // configure applies the project's run settings to an engine. A non-zero parallelism overrides the project's.
 func (m *runMonitor) configure(e *engine.Engine, p *project.Project, settings project.State, parallelism int) error {
-	of, err := p.Parallelism()
+	configured, err := p.Parallelism()
 	if err != nil {
 		return err
 	}
 	if parallelism == 0 {
-		parallelism = of
+		parallelism = configured
 	}
 	if settings.Path != "" && settings.Path != p.LocalState() {
 		if e.Registry, err = newRegistry(p, settings.Path); err != nil {

@@ -50,7 +50,7 @@ func TestStateOfAnOperator(t *testing.T) {
 			t.Errorf("%s: exit code %d:\n%s%s", c.reason, code, stdout, stderr)
 		}
 	}
-	if err := os.RemoveAll(".atlantis/components"); err != nil { // the desk's are broken on purpose
+	if err := os.RemoveAll(".atlantis/components"); err != nil { // the fixture's are broken on purpose
 		t.Fatal(err)
 	}
 	write(t, "own.py", "from atlantide.providers.local import Null\nNull('n')\n")

@@ -51,7 +51,7 @@ func (w *workspace) plan(ctx context.Context, e *evaluated, o *planFlags, at *ta
 	}
 	result.Plan, err = w.engine.Plan(ctx, request)
 	if err != nil {
-		err = w.Renamed(err, e.Config)
+		err = w.RelativeError(err, e.Config)
 	}
 	if result.Plan == nil {
 		return nil, err

@@ -28,8 +28,8 @@ const (
 	sealedText    = "hunter2-hunter2"
 )
 
-// desk is a test project whose state is in one kind of store.
-type desk struct {
+// stateFixture is a test project whose state is in one kind of store.
+type stateFixture struct {
 	t      *testing.T
 	dir    string
 	store  string // local or postgres
@@ -37,7 +37,7 @@ type desk struct {
 }
 
 // onBothStores runs a test in an empty project, once for each store that a state can have.
-func onBothStores(t *testing.T, test func(d *desk)) {
+func onBothStores(t *testing.T, test func(d *stateFixture)) {
 	t.Helper()
 	for _, store := range []string{project.BackendLocal, project.BackendPostgres} {
 		t.Run(store, func(t *testing.T) {
@@ -50,9 +50,9 @@ func onBothStores(t *testing.T, test func(d *desk)) {
 	}
 }
 
-func newDesk(t *testing.T, store, settings string) *desk {
+func newDesk(t *testing.T, store, settings string) *stateFixture {
 	t.Helper()
-	d := &desk{t: t, store: store, dir: t.TempDir()}
+	d := &stateFixture{t: t, store: store, dir: t.TempDir()}
 	t.Chdir(d.dir)
 	write(t, project.FileName, settings)
 	write(t, ".atlantis/components/loose.py", "") // these commands look at no component
@@ -61,7 +61,7 @@ func newDesk(t *testing.T, store, settings string) *desk {
 }
 
 // opened opens the state as a command with --state path would; path may be empty.
-func (d *desk) opened(path string) *target {
+func (d *stateFixture) opened(path string) *target {
 	d.t.Helper()
 	a := newApp(strings.NewReader(""), io.Discard, io.Discard)
 	p, err := a.projects.project()
@@ -76,7 +76,7 @@ func (d *desk) opened(path string) *target {
 	return at
 }
 
-func (d *desk) load() *state.Snapshot { return loadState(d.t, d.target) }
+func (d *stateFixture) load() *state.Snapshot { return loadState(d.t, d.target) }
 
 func loadState(t *testing.T, at *target) *state.Snapshot {
 	t.Helper()
@@ -101,7 +101,7 @@ func record(t *testing.T, at *target, batch state.Batch) {
 
 // recorded is a state with everything that these commands tell apart: a guarded row, one
 // with a sealed output, one that is poisoned and half replaced, and two outputs.
-func (d *desk) recorded() state.Batch {
+func (d *stateFixture) recorded() state.Batch {
 	d.t.Helper()
 	a := newApp(strings.NewReader(""), io.Discard, io.Discard)
 	p, err := a.projects.project()
@@ -144,7 +144,7 @@ var (
 )
 
 // run runs a command and compares its output with a golden file that all stores share.
-func (d *desk) run(name string, code int, args ...string) (stdout string) {
+func (d *stateFixture) run(name string, code int, args ...string) (stdout string) {
 	d.t.Helper()
 	stdout, stderr, got := atlantide(d.t.Context(), append([]string{"state"}, args...)...)
 	if got != code {
@@ -155,14 +155,14 @@ func (d *desk) run(name string, code int, args ...string) (stdout string) {
 }
 
 // neutral masks what varies between two runs of a command.
-func (d *desk) neutral(text string) string {
+func (d *stateFixture) neutral(text string) string {
 	text = strings.ReplaceAll(text, d.target.Label, "LABEL")
 	text = strings.ReplaceAll(text, d.dir, "FOLDER")
 	return seconds.ReplaceAllString(snapshotTime.ReplaceAllString(text, "-TIME"), "Ns")
 }
 
 // free fails unless the lock is free: every command gives it back.
-func (d *desk) free() {
+func (d *stateFixture) free() {
 	d.t.Helper()
 	holds, err := d.target.store.Holds(d.t.Context(), d.target.Partition)
 	if err != nil || len(holds) > 0 {
@@ -171,7 +171,7 @@ func (d *desk) free() {
 }
 
 // hold takes the lock as the run of another machine does.
-func (d *desk) hold(owner string) lease.Handle {
+func (d *stateFixture) hold(owner string) lease.Handle {
 	d.t.Helper()
 	times, err := lease.TimesOf(nil, nil)
 	if err != nil {
@@ -195,7 +195,7 @@ func sameState(t *testing.T, reason string, want, got *state.Snapshot) {
 
 // Items 98 and 99.
 func TestStateIsListedAndShown(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		d.run("list-empty", exitOK, "list")
 		oneDocument(t, d.run("list-empty-json", exitOK, "list", "--json"))
 		d.run("show-empty", exitError, "show", stateFile)
@@ -227,7 +227,7 @@ func TestStateIsListedAndShown(t *testing.T) {
 
 // A sealed value is not revealed with the wrong key or without one.
 func TestStateRevealsWithItsKeyAlone(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		record(t, d.target, d.recorded())
 		if err := os.Remove("atlantide.key"); err != nil {
 			t.Fatal(err)
@@ -244,7 +244,7 @@ func TestStateRevealsWithItsKeyAlone(t *testing.T) {
 
 // A sensitive field is hidden even if it was recorded unsealed.
 func TestStateHidesWhatWasNotSealed(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		batch := d.recorded()
 		batch.PutRows[1].Outputs["result"] = sealedText
 		record(t, d.target, batch)
@@ -259,7 +259,7 @@ func TestStateHidesWhatWasNotSealed(t *testing.T) {
 
 // A hostile row cannot inject terminal escapes or CI commands.
 func TestStateOfHostileNames(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		id := "demo:local.Null:\x1b[2J\n::error::x\u202e"
 		record(t, d.target, state.Batch{PutRows: []*state.Row{{ID: id, Type: "local.\rNull", Status: "\tcreated\n", InputHash: "ab", Properties: map[string]any{"\x1b": "\x1b\n"}}}})
 		for _, args := range [][]string{{"list"}, {"show", id}, {"rm", id}, {"rm", id, "-y"}} {
@@ -276,7 +276,7 @@ func TestStateOfHostileNames(t *testing.T) {
 
 // Items 100 and 101.
 func TestStateRm(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		record(t, d.target, d.recorded())
 		before := d.load()
 		d.run("rm-unknown", exitError, "rm", "demo:x:a", statePassword, "demo:x:b", "-y")
@@ -322,7 +322,7 @@ func snapshots(t *testing.T) []string {
 // Item 110, and the rows of item 111 that a lock has to do with.
 func TestStateUnlock(t *testing.T) {
 	const owner = "build-7-0123456789ab"
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		record(t, d.target, d.recorded())
 		d.run("unlock-none", exitOK, "unlock")
 		d.run("unlock-none-all", exitError, "unlock", "--all", "-y")
@@ -358,7 +358,7 @@ func TestStateUnlock(t *testing.T) {
 
 // Item 109: commands that need the lock fail at once if it is held.
 func TestStateThatIsLocked(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		record(t, d.target, d.recorded())
 		if _, stderr, code := atlantide(t.Context(), "state", "backup", "b.atlas-state"); code != exitOK {
 			t.Fatal(stderr)

@@ -91,7 +91,7 @@ func snapshotPath(args []string) (string, error) {
 
 // checkSnapshotPath refuses a path that a snapshot must not be written to.
 func (ps *projectState) checkSnapshotPath(given string) error {
-	if err := ps.project.Stays(model.StateError, "the snapshot", given); err != nil {
+	if err := ps.project.CheckNoEscape(model.StateError, "the snapshot", given); err != nil {
 		return err
 	}
 	return ps.refuseProjectFile(given)
@@ -114,7 +114,7 @@ func (ps *projectState) refuseProjectFile(path string) error {
 		}
 		other, err := os.Stat(name)
 		// Compare paths too: a file that does not exist yet may be created later, over the snapshot.
-		if ps.project.Resolved(name) == ps.project.Resolved(path) || missing == nil && err == nil && os.SameFile(info, other) {
+		if ps.project.Abs(name) == ps.project.Abs(path) || missing == nil && err == nil && os.SameFile(info, other) {
 			return model.Errorf(model.StateError, model.ClassUser, "%s is a file of the project itself, which a snapshot must not replace; choose another name", sourcetree.Shown(path))
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 // Item 111.
 func TestStateCheck(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		d.run("check-empty-"+d.store, exitOK, "check")
 		record(t, d.target, d.recorded())
 		d.run("check-"+d.store, exitOK, "check", "--no-probe", "--probe")
@@ -81,7 +81,7 @@ func TestStateOfADSNThatOpensFiles(t *testing.T) {
 
 // Item 168.
 func TestStateWithoutAJournal(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		d.run("compact", exitError, "compact")
 		d.run("fsck", exitError, "fsck", "--rebuild-heads", "-y")
 	})

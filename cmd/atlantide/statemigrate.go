@@ -132,7 +132,7 @@ func (c *stateMigrateCommand) openMigration(ctx context.Context) (*migration, er
 		m.localPath = c.toLocal
 	case m.localPath == "":
 		m.localPath = p.LocalState()
-		if err := p.KeepsState(); err != nil {
+		if err := p.CheckLocalState(); err != nil {
 			return nil, err
 		}
 	}
@@ -175,7 +175,7 @@ func printStale(con *terminal.Console, m *migration) {
 
 // projectFilePath quotes a path for the project file, relative to the root if it is below it.
 func (m *migration) projectFilePath(path string) string {
-	path = m.project.Resolved(path)
+	path = m.project.Abs(path)
 	if rel, err := filepath.Rel(m.project.Root, path); err == nil && filepath.IsLocal(rel) {
 		path = rel
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
-func remoteDesk(t *testing.T, settings string) *desk {
+func remoteDesk(t *testing.T, settings string) *stateFixture {
 	t.Helper()
 	return newDesk(t, project.BackendPostgres, settings+"[state]\nbackend = 'postgres'\ndsn = '"+devenv.Database(t)+"'\n")
 }
@@ -67,7 +67,7 @@ func TestStateMigrationsThatAreRefused(t *testing.T) {
 	}
 	record(t, d.opened("atlantide.db"), d.recorded())
 	for _, path := range []string{"", "atlantide.db"} {
-		held := &desk{t: t, target: d.opened(path)}
+		held := &stateFixture{t: t, target: d.opened(path)}
 		h := held.hold("build-7-0123456789ab")
 		_, stderr, code := atlantide(t.Context(), "state", "migrate", "-y")
 		if code != exitError || !strings.Contains(stderr, "locked by 'build-7-0123456789ab'") {
@@ -104,7 +104,7 @@ func TestStateMigrationTellsOfTheKey(t *testing.T) {
 
 func TestInstallationIDGoesWithTheState(t *testing.T) {
 	d := remoteDesk(t, "")
-	if err := os.RemoveAll(".atlantis"); err != nil { // the desk's broken components
+	if err := os.RemoveAll(".atlantis"); err != nil { // the fixture's broken components
 		t.Fatal(err)
 	}
 	write(t, "infra.py", "from atlantide.providers.local import Null\nNull('a')\n")

@@ -8,7 +8,7 @@ import (
 )
 
 func TestStateMv(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		t := d.t
 		const password, file = "demo:random.Password:main", "other:local.File:motd"
 		record(t, d.target, d.recorded())
@@ -52,7 +52,7 @@ with Stack("s", region="r"):
     Null("last", triggers={"copy": copy.checksum, "token": token.checksum})
     output("password", p.result)
 `
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		t := d.t
 		if err := os.RemoveAll(".atlantis"); err != nil {
 			t.Fatal(err)

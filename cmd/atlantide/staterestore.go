@@ -49,7 +49,7 @@ func (c *stateRestoreCommand) restoreState(ctx context.Context, args []string) e
 		return err
 	}
 	defer ps.target.close()
-	if err := ps.project.Stays(model.StateError, "the snapshot", path); err != nil {
+	if err := ps.project.CheckNoEscape(model.StateError, "the snapshot", path); err != nil {
 		return err
 	}
 	file, err := snapshot.Read(path)

@@ -19,7 +19,7 @@ import (
 
 // Items 102 to 104.
 func TestStateBackupAndRestore(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		d.run("backup-empty", exitOK, "backup", "empty.atlas-state")
 		record(t, d.target, d.recorded())
 		before := d.load()
@@ -59,7 +59,7 @@ var defaultName = regexp.MustCompile(`^atlantide-state-1-\d{8}T\d{6}Z\.atlas-sta
 
 // Item 104: a snapshot overwrites a file only with --force.
 func TestStateBackupFiles(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		record(t, d.target, d.recorded())
 		for range 3 { // within a second, too
 			if _, stderr, code := atlantide(t.Context(), "state", "backup"); code != exitOK {
@@ -128,7 +128,7 @@ func TestStateBackupFiles(t *testing.T) {
 
 // Item 105.
 func TestStateRestoreOfWhatIsNoSnapshot(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		record(t, d.target, d.recorded())
 		before := d.load()
 		write(t, "junk", "{")
@@ -151,7 +151,7 @@ func TestStateRestoreOfWhatIsNoSnapshot(t *testing.T) {
 
 // A snapshot can be restored into any store, as can one from release 0.3.
 func TestStateSnapshotsGoEverywhere(t *testing.T) {
-	onBothStores(t, func(d *desk) {
+	onBothStores(t, func(d *stateFixture) {
 		record(t, d.target, d.recorded())
 		before := d.load()
 		if _, stderr, code := atlantide(t.Context(), "state", "backup", "kept"); code != exitOK {

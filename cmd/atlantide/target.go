@@ -195,7 +195,7 @@ func (o *stateOpener) openStore(ctx context.Context, p *project.Project, t *targ
 // legacyBackup returns the hook that snapshots a state of an older release before it is converted (ST-23).
 func legacyBackup(p *project.Project, messages terminal.Screen) func(context.Context, *state.Snapshot) error {
 	return func(_ context.Context, s *state.Snapshot) error {
-		path, err := writeTimestamped(s, p.Beside, false)
+		path, err := writeTimestamped(s, p.InWorkingDir, false)
 		if err != nil {
 			return err
 		}

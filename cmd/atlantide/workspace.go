@@ -49,7 +49,7 @@ func (o *projectOpener) open(ctx context.Context) (*workspace, error) {
 	w := &workspace{Project: p, tree: tree, log: o.log}
 	if err := w.checkComponents(ctx); err != nil {
 		w.Close()
-		return nil, p.Renamed(err, "")
+		return nil, p.RelativeError(err, "")
 	}
 	if w.engine, err = newEngine(p); err != nil {
 		w.Close()
@@ -154,5 +154,5 @@ func stateFiles(p *project.Project, database string) []local.Reserved {
 func secretFiles(p *project.Project, database string) []local.Reserved {
 	s, _ := p.Secrets(database, os.Getenv) // the paths are valid despite an error, which is reported where secrets are used
 	lock := []string{".lock"}
-	return []local.Reserved{{Path: p.Resolved(s.Key), Beside: lock}, {Path: p.Resolved(s.Store), Beside: lock}}
+	return []local.Reserved{{Path: p.Abs(s.Key), Beside: lock}, {Path: p.Abs(s.Store), Beside: lock}}
 }

@@ -51,21 +51,21 @@ const (
 // One tenant's edit never waits behind another tenant's load. The requirement is a latency, so this
 // test asserts on time.
 func TestEditBesideStorm(t *testing.T) {
-	town := newTown(t)
-	address := town.operate()
-	storm, quiet := town.namespace("storm-"), town.namespace("quiet-")
-	s := town.create(quiet, "edited", editedConfig(0), nil)
-	town.ready(s, 60*time.Second)
-	town.measure(s, "alone", 0)
+	tenantCluster := newTown(t)
+	address := tenantCluster.operate()
+	storm, quiet := tenantCluster.namespace("storm-"), tenantCluster.namespace("quiet-")
+	s := tenantCluster.create(quiet, "edited", editedConfig(0), nil)
+	tenantCluster.ready(s, 60*time.Second)
+	tenantCluster.measure(s, "alone", 0)
 	for i := range stormStacks {
-		town.create(storm, fmt.Sprintf("storm-%d", i), fmt.Sprintf(stormConfig, i), &metav1.Duration{Duration: 5 * time.Second})
+		tenantCluster.create(storm, fmt.Sprintf("storm-%d", i), fmt.Sprintf(stormConfig, i), &metav1.Duration{Duration: 5 * time.Second})
 	}
-	town.measure(s, "while 300 Stacks are seen for the first time", 1)
-	town.await("every Stack of the storm was looked at", 15*time.Minute, func() bool { return town.waiting(storm) == stormStacks })
+	tenantCluster.measure(s, "while 300 Stacks are seen for the first time", 1)
+	tenantCluster.await("every Stack of the storm was looked at", 15*time.Minute, func() bool { return tenantCluster.waiting(storm) == stormStacks })
 	before := metric(address, "atlantide_compile_total")
-	town.measure(s, "beside 300 Stacks that retry", 2)
-	stop := town.request(storm)
-	town.measure(s, "beside requests for 200 Stacks", 3)
+	tenantCluster.measure(s, "beside 300 Stacks that retry", 2)
+	stop := tenantCluster.request(storm)
+	tenantCluster.measure(s, "beside requests for 200 Stacks", 3)
 	t.Logf("requests made: %d", stop())
 	if storming := metric(address, "atlantide_compile_total") - before - 2*edits; storming != 0 {
 		t.Errorf("%v evaluations beside those of the edits; nothing else changed", storming)
@@ -77,14 +77,14 @@ func editedConfig(n int) string {
 		"with Stack('edited', region='eu-north-1'):\n    File('note', path='note.txt', content='edit %d')\n", n)
 }
 
-// town is a cluster with several tenants and the real operator.
-type town struct {
+// tenantCluster is a cluster with several tenants and the real operator.
+type tenantCluster struct {
 	*testing.T
 	gomega.Gomega
 	client client.Client
 }
 
-func newTown(t *testing.T) *town {
+func newTown(t *testing.T) *tenantCluster {
 	t.Helper()
 	g := gomega.NewWithT(t)
 	scheme := runtime.NewScheme()
@@ -94,11 +94,11 @@ func newTown(t *testing.T) *town {
 	config.QPS, config.Burst = 1000, 1000
 	c, err := client.New(&config, client.Options{Scheme: scheme})
 	g.Expect(err).NotTo(gomega.HaveOccurred())
-	return &town{t, g, c}
+	return &tenantCluster{t, g, c}
 }
 
 // operate starts the operator with its defaults and returns where its metrics are.
-func (w *town) operate() (metrics string) {
+func (w *tenantCluster) operate() (metrics string) {
 	w.Helper()
 	w.Setenv(envDSN, devenv.Database(w.T))
 	o, err := parse([]string{
@@ -124,14 +124,14 @@ func (w *town) operate() (metrics string) {
 	return "http://" + metrics
 }
 
-func (w *town) namespace(prefix string) string {
+func (w *tenantCluster) namespace(prefix string) string {
 	w.Helper()
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: prefix}}
 	w.Expect(w.client.Create(w.Context(), ns)).To(gomega.Succeed())
 	return ns.Name
 }
 
-func (w *town) create(namespace, name, config string, retry *metav1.Duration) *v1alpha1.Stack {
+func (w *tenantCluster) create(namespace, name, config string, retry *metav1.Duration) *v1alpha1.Stack {
 	w.Helper()
 	s := &v1alpha1.Stack{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: v1alpha1.StackSpec{
 		Source: v1alpha1.StackSource{Inline: &v1alpha1.InlineSource{
@@ -143,13 +143,13 @@ func (w *town) create(namespace, name, config string, retry *metav1.Duration) *v
 	return s
 }
 
-func (w *town) await(what string, patience time.Duration, met func() bool) {
+func (w *tenantCluster) await(what string, patience time.Duration, met func() bool) {
 	w.Helper()
 	w.Eventually(met, patience, 10*time.Millisecond).Should(gomega.BeTrue(), what)
 }
 
 // ready waits until the Stack is applied as it now is.
-func (w *town) ready(s *v1alpha1.Stack, patience time.Duration) {
+func (w *tenantCluster) ready(s *v1alpha1.Stack, patience time.Duration) {
 	w.Helper()
 	w.await("the edit is applied", patience, func() bool {
 		now := &v1alpha1.Stack{}
@@ -160,7 +160,7 @@ func (w *town) ready(s *v1alpha1.Stack, patience time.Duration) {
 }
 
 // measure edits a Stack several times in a row and checks each edit against the time limit.
-func (w *town) measure(s *v1alpha1.Stack, when string, round int) {
+func (w *tenantCluster) measure(s *v1alpha1.Stack, when string, round int) {
 	w.Helper()
 	took := make([]time.Duration, edits)
 	for i := range took {
@@ -183,7 +183,7 @@ func (w *town) measure(s *v1alpha1.Stack, when string, round int) {
 }
 
 // waiting counts the Stacks of a namespace that were looked at and have no Secret.
-func (w *town) waiting(namespace string) (n int) {
+func (w *tenantCluster) waiting(namespace string) (n int) {
 	w.Helper()
 	var list v1alpha1.StackList
 	w.Expect(w.client.List(w.Context(), &list, client.InNamespace(namespace))).To(gomega.Succeed())
@@ -196,7 +196,7 @@ func (w *town) waiting(namespace string) (n int) {
 }
 
 // request asks Stacks of a namespace to reconcile, over and over, until it is stopped.
-func (w *town) request(namespace string) (stop func() (made int)) {
+func (w *tenantCluster) request(namespace string) (stop func() (made int)) {
 	ctx, cancel := context.WithCancel(w.Context())
 	made := 0
 	var working sync.WaitGroup

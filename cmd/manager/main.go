@@ -72,9 +72,9 @@ func boundMemory(log logr.Logger, o *options) {
 }
 
 func newLogger(o *options, w io.Writer) logr.Logger {
-	options := []zap.Opts{zap.UseDevMode(false), zap.WriteTo(w), zap.JSONEncoder(readableTimes), encodedBy(logtext.JSON)}
+	options := []zap.Opts{zap.UseDevMode(false), zap.WriteTo(w), zap.JSONEncoder(readableTimes), wrapEncoder(logtext.JSON)}
 	if o.logFormat == "console" {
-		options = append(options, zap.ConsoleEncoder(readableTimes), encodedBy(logtext.Console))
+		options = append(options, zap.ConsoleEncoder(readableTimes), wrapEncoder(logtext.Console))
 	}
 	if o.verbose {
 		options = append(options, zap.Level(logLevelDebug))
@@ -88,8 +88,8 @@ func readableTimes(c *zapcore.EncoderConfig) {
 	c.EncodeDuration = zapcore.StringDurationEncoder
 }
 
-// encodedBy wraps the encoder that an earlier option selected.
-func encodedBy(form func(zapcore.Encoder) zapcore.Encoder) zap.Opts {
+// wrapEncoder wraps the encoder that an earlier option selected.
+func wrapEncoder(form func(zapcore.Encoder) zapcore.Encoder) zap.Opts {
 	return func(o *zap.Options) { o.Encoder = form(o.Encoder) }
 }
 
@@ -122,11 +122,11 @@ func run(ctx context.Context, log logr.Logger, o *options) error {
 	log.Info("the operator starts", "version", version.String(), "installation", installation, "leaseNamespace", o.leaseNamespace)
 	err = w.manager.Start(ctx)
 	// After losing leadership the manager returns without waiting for runs, which have lost their locks too.
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastWords)
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), runReportTimeout)
 	defer cancel()
 	w.stacks.AwaitRuns(last)
 	return err
 }
 
-// lastWords is how long runs may take to report their outcome after the manager has stopped.
-const lastWords = 10 * time.Second
+// runReportTimeout is how long runs may take to report their outcome after the manager has stopped.
+const runReportTimeout = 10 * time.Second

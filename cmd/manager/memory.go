@@ -61,7 +61,7 @@ func cgroupLimit(root fs.FS) int64 {
 	least := int64(0)
 	consider := func(mount, group, file string) {
 		for {
-			if n := number(root, path.Join(mount, group, file)); n > 0 && (least == 0 || n < least) {
+			if n := readInt(root, path.Join(mount, group, file)); n > 0 && (least == 0 || n < least) {
 				least = n
 			}
 			if group == "/" || group == "." || group == "" {
@@ -87,8 +87,8 @@ func cgroupLimit(root fs.FS) int64 {
 	return least
 }
 
-// number reads an integer from a file. It returns 0 for anything else, such as "max".
-func number(root fs.FS, name string) int64 {
+// readInt reads an integer from a file. It returns 0 for anything else, such as "max".
+func readInt(root fs.FS, name string) int64 {
 	text, err := fs.ReadFile(root, name)
 	if err != nil {
 		return 0

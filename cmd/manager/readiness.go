@@ -89,29 +89,29 @@ func (r *readiness) storeGauge() prometheus.Collector {
 func (r *readiness) watch(ctx context.Context, log logr.Logger, check func(context.Context) error) {
 	wait.NonSlidingUntilWithContext(ctx, func(ctx context.Context) {
 		if err := check(ctx); ctx.Err() == nil {
-			r.note(log, err)
+			r.record(log, err)
 		}
 	}, checkPeriod)
 }
 
-// note updates readiness from the result of one check.
-func (r *readiness) note(log logr.Logger, err error) {
+// record updates readiness from the result of one check.
+func (r *readiness) record(log logr.Logger, err error) {
 	switch {
 	case err == nil:
 		if r.obstacle.Swap(nil) != nil {
 			log.Info("ready again")
 		}
 	case errors.Is(err, state.ErrNewerSchema):
-		r.obstruct(log, err, "the state store has a newer schema than this release knows; run the newer release")
+		r.setNotReady(log, err, "the state store has a newer schema than this release knows; run the newer release")
 	case errors.Is(err, stack.ErrSealingKey):
-		r.obstruct(log, err, err.Error())
+		r.setNotReady(log, err, err.Error())
 	default: // inconclusive: keep the previous result
 		log.Info("the state store or the API server does not answer", "error", err.Error())
 	}
 }
 
-// obstruct marks the operator not ready, and logs the reason when it changes.
-func (r *readiness) obstruct(log logr.Logger, err error, obstacle string) {
+// setNotReady marks the operator not ready, and logs the reason when it changes.
+func (r *readiness) setNotReady(log logr.Logger, err error, obstacle string) {
 	if was := r.obstacle.Swap(&obstacle); was == nil || *was != obstacle {
 		log.Error(err, "not ready")
 	}

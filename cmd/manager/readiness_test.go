@@ -82,7 +82,7 @@ func TestReadiness(t *testing.T) {
 		t.Run(c.reason, func(t *testing.T) {
 			r := &readiness{}
 			for _, answer := range c.answers {
-				r.note(logr.Discard(), answer)
+				r.record(logr.Discard(), answer)
 			}
 			server := httptest.NewServer(r.handler())
 			defer server.Close()

@@ -31,7 +31,7 @@ const newFileMode fs.FileMode = 0o666
 // New checks an output path before any work is done. Its folder must exist. If the file exists, it
 // must be a regular file and not one of inputs. what names the file in errors.
 func New(p *project.Project, what, given string, inputs ...string) (*File, error) {
-	f := &File{what: what, shown: given, path: p.Resolved(given), mode: newFileMode}
+	f := &File{what: what, shown: given, path: p.Abs(given), mode: newFileMode}
 	if given == "" {
 		return nil, model.Errorf(model.AtlantideError, model.ClassUser, "the name of %s is empty", what)
 	}
@@ -41,7 +41,7 @@ func New(p *project.Project, what, given string, inputs ...string) (*File, error
 	if strings.HasPrefix(f.path, "/dev/") || strings.HasPrefix(f.path, "/proc/") {
 		return nil, f.WriteError(errNotRegular) // /dev/stdout may link to a file that another process is writing
 	}
-	if err := p.Stays(model.AtlantideError, what, given); err != nil {
+	if err := p.CheckNoEscape(model.AtlantideError, what, given); err != nil {
 		return nil, err
 	}
 	info, err := os.Lstat(f.path)
@@ -66,7 +66,7 @@ func New(p *project.Project, what, given string, inputs ...string) (*File, error
 	}
 	f.mode = info.Mode().Perm()
 	for _, input := range inputs {
-		if used, err := os.Stat(p.Resolved(input)); err == nil && os.SameFile(used, info) {
+		if used, err := os.Stat(p.Abs(input)); err == nil && os.SameFile(used, info) {
 			return nil, f.WriteError(errors.New("it is what the result is made from; name another file"))
 		}
 	}

@@ -31,6 +31,6 @@ func (p *Project) Config(given string) (Config, error) {
 	if !filepath.IsAbs(configured) {
 		name = p.shown(path)
 	}
-	data, err := p.readOwn("the config that "+p.File+" names,", path, name, maxConfigBytes)
+	data, err := p.readInside("the config that "+p.File+" names,", path, name, maxConfigBytes)
 	return Config{Name: name, Text: string(data)}, err
 }

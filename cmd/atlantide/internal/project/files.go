@@ -20,7 +20,7 @@ import (
 
 var (
 	errLink    = errors.New("it is a link, or lies behind one; a project is used without following links, so put the file itself there")
-	errLeads   = errors.New("it is a link that leads out of the project, or lies behind one; name what it leads to")
+	errEscapes = errors.New("it is a link that leads out of the project, or lies behind one; name what it leads to")
 	errOutside = errors.New("it is outside of the project")
 	errNoFile  = errors.New("it is a pipe, a socket or a device, not a file")
 	errFolder  = errors.New("it is a folder")
@@ -29,7 +29,7 @@ var (
 
 // relative makes an absolute path relative to the root. It returns false for a path outside the root.
 func (p *Project) relative(path string) (string, bool) {
-	for _, root := range []string{p.Root, followed(p.Root)} {
+	for _, root := range []string{p.Root, resolveLinks(p.Root)} {
 		if rel, err := filepath.Rel(root, path); err == nil && filepath.IsLocal(rel) {
 			return rel, true
 		}
@@ -37,17 +37,17 @@ func (p *Project) relative(path string) (string, bool) {
 	return "", false
 }
 
-// followed resolves symbolic links, or returns the path unchanged if that fails.
-func followed(path string) string {
+// resolveLinks resolves symbolic links, or returns the path unchanged if that fails.
+func resolveLinks(path string) string {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		return target
 	}
 	return path
 }
 
-// plain returns the path relative to the root and its file info, which is nil if the file does not
+// lstatInside returns the path relative to the root and its file info, which is nil if the file does not
 // exist. A path outside the root or through a symbolic link is an error.
-func (p *Project) plain(path string) (rel string, info fs.FileInfo, err error) {
+func (p *Project) lstatInside(path string) (rel string, info fs.FileInfo, err error) {
 	rel, inside := p.relative(path)
 	if !inside {
 		return "", nil, errOutside
@@ -73,14 +73,14 @@ func (p *Project) plain(path string) (rel string, info fs.FileInfo, err error) {
 	return rel, info, nil
 }
 
-// readOwn reads a regular file inside the project, of at most limit bytes.
-func (p *Project) readOwn(what, path, shown string, limit int64) ([]byte, error) {
-	rel, seen, err := p.plain(path)
+// readInside reads a regular file inside the project, of at most limit bytes.
+func (p *Project) readInside(what, path, shown string, limit int64) ([]byte, error) {
+	rel, seen, err := p.lstatInside(path)
 	if err == nil && seen == nil {
 		err = syscall.ENOENT
 	}
 	if err == nil {
-		err = regular(seen)
+		err = checkRegular(seen)
 	}
 	if err != nil {
 		return nil, cannotRead(what, shown, err)
@@ -107,7 +107,7 @@ func (p *Project) readOwn(what, path, shown string, limit int64) ([]byte, error)
 
 // Read reads a file of at most limit bytes that was named on the command line. what names it in errors.
 func (p *Project) Read(what, given string, limit int64) ([]byte, error) {
-	path := p.Resolved(given)
+	path := p.Abs(given)
 	if strings.ContainsRune(path, 0) {
 		return nil, cannotRead(what, given, syscall.EINVAL)
 	}
@@ -115,10 +115,10 @@ func (p *Project) Read(what, given string, limit int64) ([]byte, error) {
 		if _, err := os.Stat(path); err != nil {
 			return nil, cannotRead(what, given, err)
 		}
-		if err := p.stays(path); err != nil {
+		if err := p.checkNoEscape(path); err != nil {
 			return nil, cannotRead(what, given, err)
 		}
-		return p.readOwn(what, followed(path), given, limit)
+		return p.readInside(what, resolveLinks(path), given, limit)
 	}
 	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // do not block on a named pipe
 	if err != nil {
@@ -126,8 +126,8 @@ func (p *Project) Read(what, given string, limit int64) ([]byte, error) {
 	}
 	defer file.Close()
 	info, err := file.Stat()
-	if err == nil && (!shellsOwn(path) || info.Mode()&fs.ModeNamedPipe == 0) {
-		err = regular(info)
+	if err == nil && (!isShellDescriptor(path) || info.Mode()&fs.ModeNamedPipe == 0) {
+		err = checkRegular(info)
 	}
 	if err != nil {
 		return nil, cannotRead(what, given, err)
@@ -135,35 +135,35 @@ func (p *Project) Read(what, given string, limit int64) ([]byte, error) {
 	return readAll(file, what, given, limit)
 }
 
-// shellsOwn reports whether the path is a descriptor that the shell opened, as <(…) does.
-func shellsOwn(path string) bool {
+// isShellDescriptor reports whether the path is a descriptor that the shell opened, as <(…) does.
+func isShellDescriptor(path string) bool {
 	return path == "/dev/stdin" || strings.HasPrefix(path, "/dev/fd/") || strings.HasPrefix(path, "/proc/self/fd/")
 }
 
-// Stays refuses a path from the command line that is inside the project and leaves it through a
+// CheckNoEscape refuses a path from the command line that is inside the project and leaves it through a
 // symbolic link. If the file does not exist, its folder is checked. kind and what go into the error.
-func (p *Project) Stays(kind model.Kind, what, given string) error {
-	path := p.Resolved(given)
+func (p *Project) CheckNoEscape(kind model.Kind, what, given string) error {
+	path := p.Abs(given)
 	if _, err := os.Lstat(path); err != nil {
 		path = filepath.Dir(path)
 	}
-	if err := p.stays(path); err != nil {
+	if err := p.checkNoEscape(path); err != nil {
 		return model.Errorf(kind, model.ClassUser, "%s %s cannot be used: %w", what, sourcetree.Shown(given), err)
 	}
 	return nil
 }
 
-func (p *Project) stays(path string) error {
+func (p *Project) checkNoEscape(path string) error {
 	if _, inside := p.relative(path); !inside {
 		return nil
 	}
-	if _, inside := p.relative(followed(path)); !inside {
-		return errLeads
+	if _, inside := p.relative(resolveLinks(path)); !inside {
+		return errEscapes
 	}
 	return nil
 }
 
-func regular(info fs.FileInfo) error {
+func checkRegular(info fs.FileInfo) error {
 	switch {
 	case info.IsDir():
 		return errFolder
@@ -184,12 +184,12 @@ func readAll(file *os.File, what, shown string, limit int64) ([]byte, error) {
 	return data, nil
 }
 
-// keptInside refuses a configured or default path that is outside the project, goes through a link, or
+// checkInside refuses a configured or default path that is outside the project, goes through a link, or
 // is not a regular file. otherwise tells the user what to do instead.
-func (p *Project) keptInside(kind model.Kind, what, path, otherwise string) error {
-	_, info, err := p.plain(path)
+func (p *Project) checkInside(kind model.Kind, what, path, otherwise string) error {
+	_, info, err := p.lstatInside(path)
 	if err == nil && info != nil {
-		err = regular(info)
+		err = checkRegular(info)
 	}
 	if err == nil {
 		return nil
@@ -197,5 +197,5 @@ func (p *Project) keptInside(kind model.Kind, what, path, otherwise string) erro
 	if pathError, ok := errors.AsType[*fs.PathError](err); ok {
 		err = pathError.Err
 	}
-	return model.Errorf(kind, model.ClassUser, "%s %s cannot be used: %w; %s", what, sourcetree.Shown(p.near(path)), err, otherwise)
+	return model.Errorf(kind, model.ClassUser, "%s %s cannot be used: %w; %s", what, sourcetree.Shown(p.displayPath(path)), err, otherwise)
 }

@@ -57,7 +57,7 @@ func TestProjectFileStaysInside(t *testing.T) {
 	}{
 		{"config", "config = 'TRICK'", func(p *Project) error { _, err := p.Config(""); return err }, model.AtlantideError},
 		{"state", "state = 'TRICK'", func(p *Project) error { _, err := p.State("", noEnvironment); return err }, model.StateError},
-		{"a state to migrate", "state = 'TRICK'", func(p *Project) error { return p.KeepsState() }, model.StateError},
+		{"a state to migrate", "state = 'TRICK'", func(p *Project) error { return p.CheckLocalState() }, model.StateError},
 		{"what lies beside it", "state = 'TRICK'", func(p *Project) error { _, err := p.Secrets("", noEnvironment); return err }, model.StateError},
 		{"secrets_key", "secrets_key = 'TRICK'", func(p *Project) error { _, err := p.Secrets("", noEnvironment); return err }, model.SecretsError},
 		{"secrets_store", "secrets_store = 'TRICK'", func(p *Project) error { _, err := p.Secrets("", noEnvironment); return err }, model.SecretsError},
@@ -88,8 +88,8 @@ func TestDefaultPlacesStayInside(t *testing.T) {
 		use     func(*Project) error
 	}{
 		{defaultState, func(p *Project) error { _, err := p.State("", noEnvironment); return err }},
-		{besideKey, func(p *Project) error { _, err := p.Secrets("", noEnvironment); return err }},
-		{besideStore, func(p *Project) error { _, err := p.Secrets("", noEnvironment); return err }},
+		{defaultKey, func(p *Project) error { _, err := p.Secrets("", noEnvironment); return err }},
+		{defaultStore, func(p *Project) error { _, err := p.Secrets("", noEnvironment); return err }},
 		{FileName, func(p *Project) error { _, err := Open(p.Root, ""); return err }},
 	} {
 		for _, target := range []string{"../private", "sub/real", "../nowhere", "/dev/stdin"} {
@@ -190,7 +190,7 @@ func TestStays(t *testing.T) {
 		{"a link out", "link", false},
 		{"a link that stays", "inner", true},
 	} {
-		if err := p.Stays(model.StateError, "the snapshot", c.given); (err == nil) != c.stays {
+		if err := p.CheckNoEscape(model.StateError, "the snapshot", c.given); (err == nil) != c.stays {
 			t.Errorf("%s: %v", c.reason, err)
 		}
 		if _, err := p.State(c.given, noEnvironment); (err == nil) != c.stays {

@@ -23,8 +23,8 @@ const (
 type Inputs struct {
 	Values map[string]any
 
-	given []given        // in command-line order, each name once per source
-	under map[string]any // the values that a --var overrides
+	given      []given        // in command-line order, each name once per source
+	overridden map[string]any // the values that a --var overrides
 }
 
 // given is a name that came from a --var or from the file of a --var-file.
@@ -36,7 +36,7 @@ type given struct {
 // Inputs merges the inputs of the project file, then each file, then each NAME=VALUE; later ones win.
 // The value of a NAME=VALUE is always a string (cli.md 4).
 func (p *Project) Inputs(varFiles, vars []string) (*Inputs, error) {
-	in := &Inputs{Values: map[string]any{}, under: map[string]any{}}
+	in := &Inputs{Values: map[string]any{}, overridden: map[string]any{}}
 	table, _ := p.settings.table("inputs")
 	if err := in.add("[inputs] in "+p.File, table); err != nil {
 		return nil, err
@@ -101,8 +101,8 @@ func (in *Inputs) addVars(vars []string) error {
 		}
 		if !seen[name] {
 			seen[name] = true
-			if under, ok := in.Values[name]; ok {
-				in.under[name] = under
+			if overridden, ok := in.Values[name]; ok {
+				in.overridden[name] = overridden
 			}
 			in.given = append(in.given, given{name: name})
 		}
@@ -121,9 +121,9 @@ func (in *Inputs) Mistyped(read map[string]any, defaults map[string]string) []mo
 			continue
 		}
 		kind := ""
-		if under, ok := in.under[g.name]; ok {
-			if _, text := under.(string); !text {
-				kind = "the value of a file that it replaces is " + tomltext.TypeName(under)
+		if overridden, ok := in.overridden[g.name]; ok {
+			if _, text := overridden.(string); !text {
+				kind = "the value of a file that it replaces is " + tomltext.TypeName(overridden)
 			}
 		} else if name := defaults[g.name]; name != "" && name != "str" && name != "NoneType" {
 			kind = "its default is a " + name

@@ -8,9 +8,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Renamed makes the file names in an error relative to the working directory. The engine reports the
+// RelativeError makes the file names in an error relative to the working directory. The engine reports the
 // config as it was given, and other files relative to the project root.
-func (p *Project) Renamed(err error, config string) error {
+func (p *Project) RelativeError(err error, config string) error {
 	e, ok := errors.AsType[*model.Error](err)
 	if !ok {
 		return err
@@ -20,7 +20,7 @@ func (p *Project) Renamed(err error, config string) error {
 
 func (p *Project) renamedError(e *model.Error, config string) *model.Error {
 	renamed := *e
-	renamed.File = p.renamedFile(e.File, config)
+	renamed.File = p.relativeFile(e.File, config)
 	renamed.Related = p.renamedRelated(e.Related, config)
 	renamed.AlsoFailed = nil
 	for _, also := range e.AlsoFailed {
@@ -29,11 +29,11 @@ func (p *Project) renamedError(e *model.Error, config string) *model.Error {
 	return &renamed
 }
 
-// RenamedAll is Renamed for diagnostics.
-func (p *Project) RenamedAll(list []model.Diagnostic, config string) []model.Diagnostic {
+// RelativeDiagnostics is RelativeError for diagnostics.
+func (p *Project) RelativeDiagnostics(list []model.Diagnostic, config string) []model.Diagnostic {
 	var renamed []model.Diagnostic
 	for _, d := range list {
-		d.File = p.renamedFile(d.File, config)
+		d.File = p.relativeFile(d.File, config)
 		d.Related = p.renamedRelated(d.Related, config)
 		renamed = append(renamed, d)
 	}
@@ -43,15 +43,15 @@ func (p *Project) RenamedAll(list []model.Diagnostic, config string) []model.Dia
 func (p *Project) renamedRelated(list []model.Related, config string) []model.Related {
 	var renamed []model.Related
 	for _, r := range list {
-		r.File = p.renamedFile(r.File, config)
+		r.File = p.relativeFile(r.File, config)
 		renamed = append(renamed, r)
 	}
 	return renamed
 }
 
-// renamedFile converts one file name. Names outside the project, such as a built-in component's, stay
+// relativeFile converts one file name. Names outside the project, such as a built-in component's, stay
 // unchanged. An error without a file is attributed to the config.
-func (p *Project) renamedFile(file, config string) string {
+func (p *Project) relativeFile(file, config string) string {
 	switch {
 	case file == "":
 		return config

@@ -9,7 +9,7 @@ func (p *Project) InEveryProfile() []*Project {
 	all := []*Project{p.with("", base)}
 	for _, name := range profiles.tables() {
 		over, _ := profiles.table(name)
-		all = append(all, p.with(name, merged(base, over.places())))
+		all = append(all, p.with(name, merge(base, over.places())))
 	}
 	return all
 }

@@ -36,7 +36,7 @@ type Project struct {
 // is the root, all settings have their defaults and any profile is accepted. With one, an undefined
 // profile is an error.
 func Open(working, profile string) (*Project, error) {
-	p, err := found(working)
+	p, err := load(working)
 	if err != nil {
 		return nil, err
 	}
@@ -44,12 +44,12 @@ func Open(working, profile string) (*Project, error) {
 	if p.File == "" {
 		return p, nil
 	}
-	p.settings, err = overlaid(p.whole, profile, p.File)
+	p.settings, err = applyProfile(p.whole, profile, p.File)
 	return p, err
 }
 
-// found finds, parses and checks the project file, without applying a profile.
-func found(working string) (*Project, error) {
+// load finds, parses and checks the project file, without applying a profile.
+func load(working string) (*Project, error) {
 	p := &Project{Root: working, working: working}
 	at, err := find(working)
 	if err != nil || at == "" {
@@ -61,7 +61,7 @@ func found(working string) (*Project, error) {
 			return nil, err
 		}
 	}
-	data, err := p.readOwn("the project file", at, p.File, maxFileBytes)
+	data, err := p.readInside("the project file", at, p.File, maxFileBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -91,8 +91,8 @@ func find(working string) (string, error) {
 	}
 }
 
-// overlaid merges a profile over the top-level settings and drops the profile tables.
-func overlaid(settings section, profile, file string) (section, error) {
+// applyProfile merges a profile over the top-level settings and drops the profile tables.
+func applyProfile(settings section, profile, file string) (section, error) {
 	profiles, _ := settings.table("profile")
 	base := maps.Clone(settings)
 	delete(base, "profile")
@@ -101,26 +101,26 @@ func overlaid(settings section, profile, file string) (section, error) {
 	}
 	over, ok := profiles.table(profile)
 	if !ok {
-		return nil, userErrorf("profile '%s' is not defined in %s; %s", sourcetree.Shown(profile), file, choice(profiles.tables()))
+		return nil, userErrorf("profile '%s' is not defined in %s; %s", sourcetree.Shown(profile), file, profilesHint(profiles.tables()))
 	}
-	return merged(base, over), nil
+	return merge(base, over), nil
 }
 
-func choice(profiles []string) string {
+func profilesHint(profiles []string) string {
 	if len(profiles) == 0 {
 		return "it defines none; add a table [profile.NAME]"
 	}
 	return "it defines: " + strings.Join(profiles, ", ")
 }
 
-// merged merges tables recursively. Any other value in over replaces the one in base.
-func merged(base, over section) section {
+// merge merges tables recursively. Any other value in over replaces the one in base.
+func merge(base, over section) section {
 	out := maps.Clone(base)
 	for key, value := range over {
 		below, _ := out[key].(map[string]any)
 		above, ok := value.(map[string]any)
 		if ok && below != nil {
-			value = map[string]any(merged(below, above))
+			value = map[string]any(merge(below, above))
 		}
 		out[key] = value
 	}
@@ -176,8 +176,8 @@ func (p *Project) shown(path string) string {
 	return rel
 }
 
-// Resolved makes a path absolute, starting from the working directory.
-func (p *Project) Resolved(path string) string {
+// Abs makes a path absolute, starting from the working directory.
+func (p *Project) Abs(path string) string {
 	if filepath.IsAbs(path) {
 		return filepath.Clean(path)
 	}
@@ -198,7 +198,7 @@ func cannotRead(what, shown string, err error) *model.Error {
 
 // Profiles lists the profiles of the project around a working directory, or nil if its file cannot be read.
 func Profiles(working string) []string {
-	p, err := found(working)
+	p, err := load(working)
 	if err != nil {
 		return nil
 	}

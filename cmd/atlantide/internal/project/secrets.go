@@ -10,8 +10,8 @@ import (
 // Default file names.
 const (
 	defaultState = "atlantide.db"
-	besideKey    = "atlantide.key"
-	besideStore  = "atlantide.secrets"
+	defaultKey   = "atlantide.key"
+	defaultStore = "atlantide.secrets"
 )
 
 // Secrets are the project's secret settings (cli.md 2). Relative paths start at the working directory.
@@ -31,11 +31,11 @@ const envSecretsKey = "ATLANTIDE_SECRETS_KEY"
 // Secrets returns the secret settings. By default key and store are next to the local database: state
 // if not empty, else the project's. Key and Store are filled in even if there is an error.
 func (p *Project) Secrets(state string, getenv func(string) string) (Secrets, error) {
-	key, err := p.secretsPlace("secrets_key", besideKey, state, "name a key that lies elsewhere in "+envSecretsKey)
+	key, err := p.secretsPath("secrets_key", defaultKey, state, "name a key that lies elsewhere in "+envSecretsKey)
 	if given := getenv(envSecretsKey); given != "" {
-		key, err = p.near(p.Resolved(given)), nil
+		key, err = p.displayPath(p.Abs(given)), nil
 	}
-	store, storeErr := p.secretsPlace("secrets_store", besideStore, state, "put the store into the project")
+	store, storeErr := p.secretsPath("secrets_store", defaultStore, state, "put the store into the project")
 	s := Secrets{Key: key, Store: store}
 	if err == nil {
 		err = storeErr
@@ -65,24 +65,24 @@ func (p *Project) Secrets(state string, getenv func(string) string) (Secrets, er
 	return s, nil
 }
 
-// secretsPlace returns the path of the key or the store: as configured, else next to the local
+// secretsPath returns the path of the key or the store: as configured, else next to the local
 // database. The path must be inside the project. Next to a database from --state, it must only not
 // escape through a link.
-func (p *Project) secretsPlace(setting, otherwise, state, next string) (string, error) {
+func (p *Project) secretsPath(setting, otherwise, state, next string) (string, error) {
 	if name, ok := p.settings.text(setting); ok && name != "" {
 		path := p.fromRoot(name)
-		return p.near(path), p.keptInside(model.SecretsError, setting+" in "+p.File+":", path, next)
+		return p.displayPath(path), p.checkInside(model.SecretsError, setting+" in "+p.File+":", path, next)
 	}
 	path := filepath.Join(p.secretsFolder(state), otherwise)
 	if state == "" {
 		if table, _ := p.settings.table("state"); table == nil {
-			if err := p.KeepsState(); err != nil {
-				return p.near(path), err // this error names the actual cause
+			if err := p.CheckLocalState(); err != nil {
+				return p.displayPath(path), err // this error names the actual cause
 			}
 		}
-		return p.near(path), p.keptInside(model.SecretsError, "the file of secrets", path, next)
+		return p.displayPath(path), p.checkInside(model.SecretsError, "the file of secrets", path, next)
 	}
-	return p.near(path), p.Stays(model.SecretsError, "the file of secrets", p.near(path))
+	return p.displayPath(path), p.CheckNoEscape(model.SecretsError, "the file of secrets", p.displayPath(path))
 }
 
 // ssm reads the Parameter Store settings, falling back on the top-level aws_* keys (cli.md 2).
@@ -106,17 +106,17 @@ func (p *Project) badAllow(v any) error {
 // secretsFolder returns the folder of the local database, or the root if the backend is remote.
 func (p *Project) secretsFolder(state string) string {
 	if state != "" {
-		return filepath.Dir(p.Resolved(state))
+		return filepath.Dir(p.Abs(state))
 	}
 	table, _ := p.settings.table("state")
 	if backend, ok := table.text("backend"); ok && backend != BackendLocal {
 		return p.Root
 	}
-	return filepath.Dir(p.localState())
+	return filepath.Dir(p.LocalState())
 }
 
-// near returns a path for messages: relative if it is inside the project, else absolute.
-func (p *Project) near(path string) string {
+// displayPath returns a path for messages: relative if it is inside the project, else absolute.
+func (p *Project) displayPath(path string) string {
 	if rel, err := filepath.Rel(p.Root, path); err != nil || !filepath.IsLocal(rel) {
 		return path
 	}

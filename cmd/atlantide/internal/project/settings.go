@@ -12,20 +12,20 @@ import (
 
 // setting describes the values that a key of the project file accepts (cli.md 2).
 type setting struct {
-	types    []string           // names from tomltext.TypeName; nil allows any
-	keys     map[string]setting // of a table; nil leaves the check to its reader
-	each     *setting           // for every value of a table whose keys the user chooses
-	itemType string             // of every item of an array; empty allows any
-	unserved bool               // the key is specified, and nothing reads it yet
+	types          []string           // names from tomltext.TypeName; nil allows any
+	keys           map[string]setting // of a table; nil leaves the check to its reader
+	each           *setting           // for every value of a table whose keys the user chooses
+	itemType       string             // of every item of an array; empty allows any
+	notImplemented bool               // the key is specified, and nothing reads it yet
 }
 
 var (
-	text     = setting{types: []string{"a string"}}
-	number   = setting{types: []string{"an integer", "a float"}}
-	integer  = setting{types: []string{"an integer"}}
-	textList = setting{types: []string{"an array"}, itemType: "a string"}
-	later    = setting{unserved: true}
-	anyTable = setting{types: []string{"a table"}}
+	text           = setting{types: []string{"a string"}}
+	number         = setting{types: []string{"an integer", "a float"}}
+	integer        = setting{types: []string{"an integer"}}
+	textList       = setting{types: []string{"an array"}, itemType: "a string"}
+	notImplemented = setting{notImplemented: true}
+	anyTable       = setting{types: []string{"a table"}}
 )
 
 func table(keys map[string]setting) setting {
@@ -44,8 +44,8 @@ var settings = map[string]setting{
 	"state": {types: []string{"a string", "a table"}, keys: map[string]setting{
 		"backend": text, "dsn": text, "schema": text,
 		"lock_ttl": number, "lock_renew_interval": number, "lock_skew_margin": number, "node_timeout": number,
-		"bucket": later, "key": later, "lock_table": later, "journal_table": later, "write_concurrency": later,
-		"kms_key_id": later, "region": later, "profile": later, "endpoint": later,
+		"bucket": notImplemented, "key": notImplemented, "lock_table": notImplemented, "journal_table": notImplemented, "write_concurrency": notImplemented,
+		"kms_key_id": notImplemented, "region": notImplemented, "profile": notImplemented, "endpoint": notImplemented,
 	}},
 	"secrets": table(map[string]setting{
 		"provider": text, "prefix": text, "region": text, "profile": text, "endpoint": text,
@@ -54,12 +54,12 @@ var settings = map[string]setting{
 	"lang":   table(map[string]setting{"fuel": integer}),
 	"inputs": anyTable,
 	"aws": table(map[string]setting{
-		"role_arn": text, "external_id": text, "allowed_account_ids": textList, "default_tags": later, "ignore_tags": later,
+		"role_arn": text, "external_id": text, "allowed_account_ids": textList, "default_tags": notImplemented, "ignore_tags": notImplemented,
 		"aliases": namedTables(map[string]setting{
 			"region": text, "profile": text, "endpoint": text, "role_arn": text, "external_id": text, "allowed_account_ids": textList,
 		}),
 	}),
-	"provider": later, "components": later,
+	"provider": notImplemented, "components": notImplemented,
 }
 
 // checkSettings refuses unknown keys and values of the wrong type. Ignoring them would make a command
@@ -87,44 +87,44 @@ type checker struct {
 func (c checker) check(values section, keys map[string]setting, path ...string) error {
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		at := append(slices.Clone(path), name)
-		takes, known := keys[name]
+		rule, known := keys[name]
 		if !known {
 			err := c.errorf(at, "%s in %s is no setting", shownKey(at, values[name]), c.file)
-			err.Hint = meant(name, path, keys)
+			err.Hint = unknownKeyHint(name, path, keys)
 			return err
 		}
-		if err := c.value(values[name], takes, at...); err != nil {
+		if err := c.value(values[name], rule, at...); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (c checker) value(v any, takes setting, path ...string) error {
-	if takes.unserved {
+func (c checker) value(v any, rule setting, path ...string) error {
+	if rule.notImplemented {
 		err := c.errorf(path, "%s in %s is not served yet", shownKey(path, v), c.file)
 		err.Hint = "take it out"
 		return err
 	}
-	if kind := tomltext.TypeName(v); takes.types != nil && !slices.Contains(takes.types, kind) {
-		return c.errorf(path, "%s in %s must be %s, not %s", shownKey(path, nil), c.file, strings.Join(takes.types, " or "), kind)
+	if kind := tomltext.TypeName(v); rule.types != nil && !slices.Contains(rule.types, kind) {
+		return c.errorf(path, "%s in %s must be %s, not %s", shownKey(path, nil), c.file, strings.Join(rule.types, " or "), kind)
 	}
 	items, _ := v.([]any)
 	for _, item := range items {
-		if kind := tomltext.TypeName(item); takes.itemType != "" && kind != takes.itemType {
-			return c.errorf(path, "each item of %s in %s must be %s, not %s", shownKey(path, nil), c.file, takes.itemType, kind)
+		if kind := tomltext.TypeName(item); rule.itemType != "" && kind != rule.itemType {
+			return c.errorf(path, "each item of %s in %s must be %s, not %s", shownKey(path, nil), c.file, rule.itemType, kind)
 		}
 	}
 	values, _ := v.(map[string]any)
-	if takes.each != nil {
+	if rule.each != nil {
 		for _, name := range slices.Sorted(maps.Keys(values)) {
-			if err := c.value(values[name], *takes.each, append(slices.Clone(path), name)...); err != nil {
+			if err := c.value(values[name], *rule.each, append(slices.Clone(path), name)...); err != nil {
 				return err
 			}
 		}
 	}
-	if takes.keys != nil {
-		return c.check(values, takes.keys, path...)
+	if rule.keys != nil {
+		return c.check(values, rule.keys, path...)
 	}
 	return nil
 }
@@ -146,29 +146,29 @@ func shownKey(path []string, v any) string {
 	return shown
 }
 
-// meant suggests a fix for an unknown key: the table it belongs in (a key easily ends up under the
+// unknownKeyHint suggests a fix for an unknown key: the table it belongs in (a key easily ends up under the
 // wrong header), or a similar name.
-func meant(name string, path []string, keys map[string]setting) string {
-	within := ""
+func unknownKeyHint(name string, path []string, keys map[string]setting) string {
+	profileTable := ""
 	if len(path) > 1 && path[0] == "profile" {
-		within = sourcetree.Shown("profile." + path[1])
+		profileTable = sourcetree.Shown("profile." + path[1])
 		path = path[2:]
 	}
 	if _, ok := settings["aws_"+name]; ok && slices.Equal(path, []string{"aws"}) {
 		name = "aws_" + name
 	}
 	if _, ok := settings[name]; ok && len(path) > 0 {
-		if within == "" {
+		if profileTable == "" {
 			return "write '" + name + "' above the first [table]"
 		}
-		return "'" + name + "' stands in [" + within + "]"
+		return "'" + name + "' stands in [" + profileTable + "]"
 	}
-	if within != "" {
-		within += "."
+	if profileTable != "" {
+		profileTable += "."
 	}
 	for _, table := range slices.Sorted(maps.Keys(settings)) {
-		if takes, ok := settings[table].keys[name]; ok && !takes.unserved {
-			return "'" + name + "' stands in [" + within + table + "]"
+		if rule, ok := settings[table].keys[name]; ok && !rule.notImplemented {
+			return "'" + name + "' stands in [" + profileTable + table + "]"
 		}
 	}
 	if near := model.DidYouMean(name, slices.Collect(maps.Keys(keys))); near != "" {
@@ -176,7 +176,7 @@ func meant(name string, path []string, keys map[string]setting) string {
 	}
 	var served []string
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
-		if !keys[key].unserved {
+		if !keys[key].notImplemented {
 			served = append(served, key)
 		}
 	}

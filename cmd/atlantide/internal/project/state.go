@@ -54,18 +54,18 @@ func (p *Project) State(given string, getenv func(string) string) (State, error)
 		backend = BackendLocal
 	}
 	if given != "" {
-		s.Path, s.Shown = p.Resolved(given), given
+		s.Path, s.Shown = p.Abs(given), given
 		if backend != BackendLocal {
 			s.Overridden = backend
 		}
-		return s, p.Stays(model.StateError, "the local database", given)
+		return s, p.CheckNoEscape(model.StateError, "the local database", given)
 	}
 	s.Backend = backend
 	switch backend {
 	case BackendLocal:
-		s.Path = p.localState()
+		s.Path = p.LocalState()
 		s.Shown = s.Path
-		return s, p.KeepsState()
+		return s, p.CheckLocalState()
 	case BackendPostgres:
 		err := p.postgresState(&s, table, getenv)
 		return s, err
@@ -74,20 +74,17 @@ func (p *Project) State(given string, getenv func(string) string) (State, error)
 	}
 }
 
-// LocalState returns the absolute path of the project's local database, whichever backend is selected.
-func (p *Project) LocalState() string { return p.localState() }
-
-// KeepsState refuses a configured or default local database that is not a regular file inside the project.
-func (p *Project) KeepsState() error {
+// CheckLocalState refuses a configured or default local database that is not a regular file inside the project.
+func (p *Project) CheckLocalState() error {
 	what := "the local database"
 	if name, ok := p.settings.text("state"); ok && name != "" {
 		what = "state in " + p.File + ":"
 	}
-	return p.keptInside(model.StateError, what, p.localState(), "name a database that lies elsewhere with --state")
+	return p.checkInside(model.StateError, what, p.LocalState(), "name a database that lies elsewhere with --state")
 }
 
-// localState is the local database that the file places, absolute.
-func (p *Project) localState() string {
+// LocalState returns the absolute path of the project's local database, whichever backend is selected.
+func (p *Project) LocalState() string {
 	name, ok := p.settings.text("state")
 	if !ok || name == "" {
 		name = defaultState
@@ -143,5 +140,5 @@ func (p *Project) Parallelism() (int, error) {
 // MaxParallelism is the largest allowed parallelism.
 const MaxParallelism = 256
 
-// Beside returns the absolute path of a file in the working directory.
-func (p *Project) Beside(name string) string { return filepath.Join(p.working, name) }
+// InWorkingDir returns the absolute path of a file in the working directory.
+func (p *Project) InWorkingDir(name string) string { return filepath.Join(p.working, name) }
