@@ -1,12 +1,19 @@
 package main
 
 import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/uuid"
 
 	"github.com/atlantide-org/atlantide-operator/cmd/atlantide/internal/project"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/providers/aws"
 )
 
@@ -67,6 +74,43 @@ func TestProviderAccess(t *testing.T) {
 			}
 			if diff := cmp.Diff(c.want, got); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+// Every command that calls providers signs in at the project's endpoint, in the region of
+// --region, and stops at an account that is not allowed.
+func TestCommandsUseTheAWSSettings(t *testing.T) {
+	sts := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		account := "111111111111"
+		if strings.Contains(r.Header.Get("Authorization"), "/eu-west-3/") {
+			account = "222222222222"
+		}
+		fmt.Fprintf(w, "<GetCallerIdentityResponse><GetCallerIdentityResult><Account>%[1]s</Account>"+
+			"<Arn>arn:aws:iam::%[1]s:user/me</Arn><UserId>me</UserId></GetCallerIdentityResult></GetCallerIdentityResponse>", account)
+	}))
+	defer sts.Close()
+	for name, value := range map[string]string{
+		aws.AccessKeyID: "test", aws.SecretAccessKey: "test", "AWS_PROFILE": "", "AWS_CONFIG_FILE": os.DevNull, "AWS_SHARED_CREDENTIALS_FILE": os.DevNull,
+	} {
+		t.Setenv(name, value)
+	}
+	for _, command := range []string{"apply -y", "deploy out.atlas -y", "destroy -y", "refresh", "import aws.S3Bucket:new"} {
+		t.Run(command, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			write(t, project.FileName, "config = 'infra.py'\naws_region = 'eu-north-1'\naws_endpoint = '"+sts.URL+"'\n[aws]\nallowed_account_ids = ['111111111111']\n")
+			write(t, "infra.py", "from atlantide.providers.aws import S3Bucket\nS3Bucket('new', bucket='new-bucket', region='eu-north-1')\n")
+			if _, stderr, code := atlantide(t.Context(), "build"); code != exitOK {
+				t.Fatal(stderr)
+			}
+			record(t, (&stateFixture{t: t}).opened(""), state.Batch{PutRows: []*state.Row{{
+				ID: "default:aws.S3Bucket:old", Type: "aws.S3Bucket", Kind: model.KindResource, Provider: "aws", ProviderVersion: "1.0.0",
+				Status: state.StatusCreated, RowUID: uuid.NewString(), Properties: map[string]any{"bucket": "old-bucket", "region": "eu-north-1"},
+			}}})
+			stdout, stderr, code := atlantide(t.Context(), strings.Fields(command+" --region eu-west-3")...)
+			if code != exitError || !strings.Contains(stdout+stderr, "222222222222") {
+				t.Errorf("exit code %d, want a refusal of account 222222222222:\n%s%s", code, stdout, stderr)
 			}
 		})
 	}
