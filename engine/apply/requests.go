@@ -65,6 +65,7 @@ func (cl *caller) request(row *state.Row, inputs map[string]any, recorded *state
 		r.Attempt = recorded.Attempt
 		r.Prior = &model.Prior{
 			Outputs: model.Clone(outputs).(map[string]any), Inputs: schema.Coerce(cl.resolver.inputsOf(recorded)), Unconfirmed: recorded.Unconfirmed(),
+			Stale: recorded.InputHash == "" || recorded.Unconfirmed(),
 		}
 	}
 	return r

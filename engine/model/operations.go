@@ -97,6 +97,9 @@ type Prior struct {
 	// an object of that name may be somebody else's. It is false once a create or an import has
 	// succeeded, also after an interrupted update or delete.
 	Unconfirmed bool
+	// Stale tells a create, update or delete that the object may differ from Outputs and Inputs:
+	// an earlier change was interrupted or failed, or drift was recorded.
+	Stale bool
 }
 
 // Outputs holds the JSON results of a create or update. Undeclared keys are stored too (providers.md 1.3).

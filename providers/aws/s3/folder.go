@@ -1,6 +1,7 @@
 package s3
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -75,6 +76,11 @@ func (f *folder) sync(ctx context.Context, everything bool) error {
 	if err := f.locate(client.ExpectVisible(ctx)); err != nil {
 		return err
 	}
+	if f.stale() {
+		if err := cmp.Or(f.recheckRecorded(ctx), f.findUnrecorded(ctx)); err != nil {
+			return err
+		}
+	}
 	changed := keysWhere(f.wanted, func(key string) bool { return f.uploaded[key] != f.wanted[key] })
 	if len(changed) > parallelObjects {
 		f.Report(fmt.Sprintf("uploading %d files", len(changed)))
@@ -115,6 +121,11 @@ func (f *folder) Read(ctx context.Context) (model.Observed, error) {
 func (f *folder) Delete(ctx context.Context) error {
 	if err := f.locate(ctx); err != nil {
 		return err
+	}
+	if f.stale() {
+		if err := f.findUnrecorded(ctx); err != nil {
+			return err
+		}
 	}
 	unrecorded, err := f.inspect(ctx, keysWhere(f.wanted, func(key string) bool { return f.uploaded[key] == nil }))
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
@@ -20,15 +21,18 @@ import (
 
 // object is what the metadata of an object of a folder says.
 type object struct {
-	mark   resource.Mark
-	digest string
+	mark         resource.Mark
+	digest       string
+	attempt      string
+	cacheControl string
 }
 
 // The keys of that metadata.
 const (
-	ownerMetadata  = "atlantide-owner"
-	nodeMetadata   = "atlantide-node"
-	digestMetadata = "atlantide-sha256"
+	ownerMetadata   = "atlantide-owner"
+	nodeMetadata    = "atlantide-node"
+	digestMetadata  = "atlantide-sha256"
+	attemptMetadata = "atlantide-attempt"
 )
 
 // inspect returns those of the objects that exist.
@@ -44,7 +48,10 @@ func (f *folder) inspect(ctx context.Context, keys []string) (map[string]object,
 		}
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		live[key] = object{resource.Mark{Owner: out.Metadata[ownerMetadata], Node: out.Metadata[nodeMetadata]}, out.Metadata[digestMetadata]}
+		live[key] = object{
+			mark:   resource.Mark{Owner: out.Metadata[ownerMetadata], Node: out.Metadata[nodeMetadata]},
+			digest: out.Metadata[digestMetadata], attempt: out.Metadata[attemptMetadata], cacheControl: aws.ToString(out.CacheControl),
+		}
 		return nil
 	})
 }
@@ -80,7 +87,7 @@ func (f *folder) put(ctx context.Context, key string, overwrite bool) error {
 	in := &s3.PutObjectInput{
 		Bucket: f.name, Key: &key, Body: file, ContentType: new(contentType(key)), CacheControl: f.OptionalText("cache_control"),
 		ChecksumSHA256: new(base64.StdEncoding.EncodeToString(sum)), // S3 refuses a file that changes during the upload
-		Metadata:       map[string]string{ownerMetadata: mark.Owner, nodeMetadata: mark.Node, digestMetadata: hex.EncodeToString(sum)},
+		Metadata:       map[string]string{ownerMetadata: mark.Owner, nodeMetadata: mark.Node, attemptMetadata: f.Attempt, digestMetadata: hex.EncodeToString(sum)},
 	}
 	if !overwrite {
 		in.IfNoneMatch = new("*")
