@@ -323,7 +323,7 @@ linters:
             - {pkg: github.com/aws, desc: "go through providers/aws"}
         providers:
           list-mode: lax
-          files: ["**/providers/**", "!**/providers/aws/ssm/**"]
+          files: ["**/providers/**", "!**/providers/aws/ssm/**", "!**/providers/aws/acceptance/**"]
           deny: &beyond-providers
             - {pkg: github.com/atlantide-org/atlantide-operator, desc: "against the arrows, see docs/design/architecture.md"}
             - {pkg: k8s.io, desc: "a provider knows no Kubernetes"}
@@ -331,6 +331,13 @@ linters:
           allow:
             - github.com/atlantide-org/atlantide-operator/providers
             - github.com/atlantide-org/atlantide-operator/engine/model
+        aws-acceptance:
+          list-mode: lax
+          files: ["**/providers/aws/acceptance/**"]
+          deny: *beyond-providers
+          allow:
+            - github.com/atlantide-org/atlantide-operator/engine  # these tests drive the provider through the engine
+            - github.com/atlantide-org/atlantide-operator/providers
         secret-providers:
           list-mode: lax
           files: ["**/providers/aws/ssm/**"]
