@@ -60,7 +60,7 @@ func (e *evaluation) interpolate(args []any) (any, error) {
 }
 
 // index returns a map's value by key, or an item of a list or string by position. A negative
-// position counts from the end (design.md LX-17).
+// position counts from the end (LX-17).
 func index(args []any) (any, error) {
 	if len(args) != 2 {
 		return nil, refused("index takes a value and a position or key, not %d arguments", len(args))

@@ -85,7 +85,7 @@ type PlanRecord struct {
 	ID string // UUID; a proposal without one is given one
 	// Generation numbers the accepted proposals of a partition from 1. In a proposal
 	// it is the generation of the record that the planner saw as current before it
-	// read the head, 0 for none (operator ).
+	// read the head, 0 for none (O-2).
 	Generation int64
 	Head       Head
 
