@@ -6,8 +6,22 @@
 // To add a command, write NAME.go, list its constructor in root.go, render its result in
 // cmd/internal/report, and describe it in docs/cli.md.
 //
-// Each command is in the file of its name: plan.go is "plan", statelist.go is "state list".
-// "state compact" and "state fsck" share statejournal.go; the "secret" commands share secret.go.
+// Each command is in the file of its name:
+//
+//   - validate.go, plan.go, graph.go: inspecting a config
+//   - apply.go, deploy.go, destroy.go: changing resources
+//   - refresh.go, import.go: reading resources
+//   - build.go, verify.go: artifacts
+//   - output.go: recorded outputs
+//   - providers.go, resources.go, schema.go: describing providers and their types
+//   - secret.go: all "secret" commands
+//   - state.go: the parent of the "state" commands
+//   - statelist.go, stateshow.go, statecheck.go: reading a state
+//   - statebackup.go, staterestore.go, statemigrate.go: copying a state
+//   - staterm.go, statemv.go, stateunlock.go: repairing a state
+//   - statejournal.go: "state compact" and "state fsck"
+//   - completion.go: shell completion
+//
 // The other files:
 //
 //   - main.go: the process and its signals

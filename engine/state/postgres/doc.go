@@ -11,6 +11,7 @@
 //   - label.go: the store's display name
 //   - health.go: health checks
 //   - errors.go: classifying errors and keeping the DSN out of them
+//   - uuid.go: sending UUIDs in binary form
 //   - migrate.go: running the SQL files in migrations/
 //   - legacy.go: reading and converting the legacy schema
 //

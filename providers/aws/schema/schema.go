@@ -4,7 +4,30 @@
 //
 // It owns what a config may say and what of it enters a hash; it must never know an
 // SDK, an account or a call. The operations live in packages beside it, by service.
-// One file here holds the types of one service or of a few close ones.
+//
+// Building blocks:
+//   - schema.go: New, which collects everything
+//   - field.go: constructors of fields, and those that many types share
+//   - check.go: constructors of constraints
+//   - address.go: when two nodes are the same object
+//
+// Types:
+//   - s3.go: buckets, their policies and folders
+//   - messaging.go: SQS and SNS
+//   - iam.go: roles and inline policies
+//   - lambda.go: functions
+//   - dynamodb.go: tables
+//   - logs.go: log groups
+//   - network.go: VPCs, subnets and security groups
+//   - gateway.go: gateways, elastic IPs and route tables
+//   - cloudfront.go: distributions and origin access controls
+//   - dns.go: ACM and Route 53
+//   - lookup.go: data sources
+//
+// Other exports:
+//   - constants.go: regions, service principals and other constants
+//   - policy.go: helpers that build policy statements and documents
+//   - components.go: SecureBucket
 package schema
 
 import "github.com/atlantide-org/atlantide-operator/engine/model"
