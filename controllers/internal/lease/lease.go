@@ -26,7 +26,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Defaults of the operator; all are flags (design.md).
+// Defaults of the operator; all are flags (ST-11).
 const (
 	DefaultTTL   = 60 * time.Second
 	DefaultRenew = 20 * time.Second
