@@ -45,13 +45,15 @@ func (s *Store) Load(ctx context.Context, partition string) (snapshot *state.Sna
 		snapshot = state.NewSnapshot()
 		meter := state.MeterLoad(ctx)
 		batch := &pgx.Batch{}
+		// The transaction is part of the batch, so that a load is one round trip. If a statement
+		// fails, the pool discards the connection, and the open transaction with it.
+		batch.Queue(beginSnapshot)
 		batch.Queue(headerQuery, id).Query(func(rows pgx.Rows) error { return loadHeader(rows, snapshot) })
 		batch.Queue(rowsQuery, id).Query(func(rows pgx.Rows) error { return loadRows(rows, snapshot, meter) })
 		batch.Queue("select node_id, row::text, mode from pending_destroys where partition_id = $1", id).Query(func(rows pgx.Rows) error { return loadPending(rows, snapshot, meter) })
 		batch.Queue("select key, value::text, sensitive, source_nodes from outputs where partition_id = $1", id).Query(func(rows pgx.Rows) error { return loadOutputs(rows, snapshot, meter) })
-		return s.inTx(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}, func(tx pgx.Tx) error {
-			return tx.SendBatch(asQuery(ctx), batch).Close()
-		})
+		batch.Queue(endSnapshot)
+		return s.pool.SendBatch(asQuery(ctx), batch).Close()
 	}), func(ctx context.Context) error {
 		return s.readLegacy(ctx, func(c conn) (err error) {
 			if snapshot = state.NewSnapshot(); partition == state.CommandLinePartition {
@@ -65,6 +67,11 @@ func (s *Store) Load(ctx context.Context, partition string) (snapshot *state.Sna
 	}
 	return snapshot, nil
 }
+
+const (
+	beginSnapshot = "begin isolation level repeatable read read only"
+	endSnapshot   = "commit"
+)
 
 // headerQuery reads the id through JSON, because a schema of readableVersion lacks the column.
 const headerQuery = "select serial, coalesce(to_jsonb(p) ->> 'installation_id', '') from partitions p where id = $1"

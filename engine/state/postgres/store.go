@@ -299,8 +299,10 @@ func (o observer) TraceQueryStart(ctx context.Context, _ *pgx.Conn, _ pgx.TraceQ
 func (o observer) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
 func (o observer) TraceBatchStart(ctx context.Context, _ *pgx.Conn, data pgx.TraceBatchStartData) context.Context {
-	for range data.Batch.Len() {
-		o.observe(ctx)
+	for _, q := range data.Batch.QueuedQueries {
+		if q.SQL != beginSnapshot && q.SQL != endSnapshot {
+			o.observe(ctx)
+		}
 	}
 	return ctx
 }
