@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	dto "github.com/prometheus/client_model/go"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -68,10 +69,26 @@ func (g *stackGauges) Collect(ch chan<- prometheus.Metric) {
 	}
 	for i := range stacks.Items {
 		s := &stacks.Items[i]
+		labels := prometheus.MakeLabelPairs(g.ready, []string{s.Namespace, s.Name})
 		for desc, value := range g.valuesOf(&s.Status) {
-			ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, s.Namespace, s.Name)
+			ch <- &stackGauge{desc, labels, value}
 		}
 	}
+}
+
+// stackGauge is a constant metric that shares its labels with the Stack's other gauges. A scrape
+// holds the series of all Stacks in memory at once.
+type stackGauge struct {
+	desc   *prometheus.Desc
+	labels []*dto.LabelPair
+	value  float64
+}
+
+func (g *stackGauge) Desc() *prometheus.Desc { return g.desc }
+
+func (g *stackGauge) Write(out *dto.Metric) error {
+	out.Label, out.Gauge = g.labels, &dto.Gauge{Value: &g.value}
+	return nil
 }
 
 // valuesOf leaves out the times that do not apply; a zero would read as 1970.
