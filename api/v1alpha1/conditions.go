@@ -19,9 +19,9 @@ func AbnormalConditions() []string {
 
 // Reasons of the conditions.
 const (
-	// ReasonProgressing: this generation is being looked at for the first time.
+	// ReasonProgressing: the Stack is being planned or applied, or waits for memory or a run slot.
 	ReasonProgressing = "Progressing"
-	// ReasonApplied: what the configuration declares is what is recorded.
+	// ReasonApplied: the recorded state matches the configuration.
 	ReasonApplied = "Applied"
 	// ReasonApprovalRequired: a plan waits for its approval.
 	ReasonApprovalRequired = "ApprovalRequired"
@@ -35,12 +35,12 @@ const (
 	ReasonInputInvalid = "InputInvalid"
 	// ReasonInputUnavailable: an object that the source names does not exist.
 	ReasonInputUnavailable = "InputUnavailable"
-	// ReasonApplyFailed: a run failed, and what it had done was undone.
+	// ReasonApplyFailed: a run failed and was rolled back.
 	ReasonApplyFailed = "ApplyFailed"
-	// ReasonApplyHalted: a run failed; what was done is recorded, the rest is planned
-	// again.
+	// ReasonApplyHalted: a run failed and was not rolled back. Its changes are recorded, and the rest
+	// is planned again.
 	ReasonApplyHalted = "ApplyHalted"
-	// ReasonRollbackFailed: a run failed, and not all that it had done could be undone.
+	// ReasonRollbackFailed: a run failed, and some of its changes could not be rolled back.
 	ReasonRollbackFailed = "RollbackFailed"
 	// ReasonCancelled: a run was cancelled by request.
 	ReasonCancelled = "Cancelled"
@@ -48,7 +48,7 @@ const (
 	ReasonTimeout = "Timeout"
 	// ReasonPolicyViolation: a mandatory policy objects to the plan.
 	ReasonPolicyViolation = "PolicyViolation"
-	// ReasonSecretsUnavailable: a secret, or the key to seal with, cannot be had.
+	// ReasonSecretsUnavailable: a secret or the sealing key cannot be read.
 	ReasonSecretsUnavailable = "SecretsUnavailable"
 	// ReasonCredentialsMissing: a run has no credentials for a provider, or they are rejected.
 	ReasonCredentialsMissing = "CredentialsMissing"
@@ -79,7 +79,7 @@ const (
 	ReasonDeletionSuspended = "DeletionSuspended"
 )
 
-// Reasons of Events that are no reason of a condition.
+// Reasons that are used only for Events.
 const (
 	EventApprovalDigestMismatch = "ApprovalDigestMismatch"
 	EventPlanViewNotOwned       = "PlanViewNotOwned"
@@ -91,22 +91,21 @@ const (
 	EventApproved = "Approved"
 	// EventApprovalVoid: the account, region or endpoint was edited after the plan was approved.
 	EventApprovalVoid = "ApprovalVoid"
-	// EventPurged: a partition that nobody owns was forgotten, and its local files deleted.
+	// EventPurged: the state and the local files of an orphaned partition were deleted.
 	EventPurged = "Purged"
-	// EventPurgeRefused: what a request to purge names is not purged; the note says why.
+	// EventPurgeRefused: a partition was not purged; the note says why.
 	EventPurgeRefused = "PurgeRefused"
-	// EventOrphans: the answer to a request for the list of what is orphaned.
+	// EventOrphans: the answer to a request to list the orphaned partitions.
 	EventOrphans = "Orphans"
 	// EventUnlocked: the lock was released by request.
 	EventUnlocked = "Unlocked"
-	// EventTakenOver: the lock was taken over from a run that never gave it back; the note
-	// says what that run left.
+	// EventTakenOver: the lock was taken over from a run that never released it; the note describes
+	// the state that the run left.
 	EventTakenOver = "TakenOver"
-	// EventLeftBehind: a run did all of its plan and may have left something that nothing
-	// finds again; the note names it.
+	// EventLeftBehind: a run succeeded but may have leaked resources; the note names them.
 	EventLeftBehind = "LeftBehind"
-	// EventLateWrite: a run lost its lock in the middle of calls, which may have changed
-	// something after another run had it; the note names the resources.
+	// EventLateWrite: a run lost its lock during provider calls, which may have overwritten the next
+	// run's changes; the note names the resources.
 	EventLateWrite = "LateWrite"
 )
 

@@ -9,7 +9,7 @@ const DefaultHistoryLimit = 10
 
 // StackHistory says how many past runs status shows.
 type StackHistory struct {
-	// Limit is the most entries of status.history. Absent means 10.
+	// Limit is the maximum number of entries in status.history. Absent means 10.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=15
@@ -32,7 +32,7 @@ type PastRun struct {
 	FinishedAt *metav1.Time `json:"finishedAt,omitempty"`
 	// Text is the plan in one line.
 	Text string `json:"text"`
-	// Cause is why there was something to do.
+	// Cause is what triggered the run.
 	Cause RunCause `json:"cause"`
 }
 

@@ -11,7 +11,7 @@ var GroupVersion = schema.GroupVersion{Group: "atlantide.io", Version: "v1alpha1
 
 var schemeBuilder = runtime.NewSchemeBuilder(addKinds)
 
-// AddToScheme teaches a scheme the kinds of this package.
+// AddToScheme adds the kinds of this package to a scheme.
 var AddToScheme = schemeBuilder.AddToScheme
 
 func addKinds(scheme *runtime.Scheme) error {

@@ -4,7 +4,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// RequestEcho says what became of a request annotation.
+// RequestEcho reports the result of a request annotation.
 type RequestEcho struct {
 	// Kind of the request, such as Cancel or Unlock.
 	Kind string `json:"kind"`
@@ -17,7 +17,7 @@ type RequestEcho struct {
 	At metav1.Time `json:"at"`
 }
 
-// RequestOutcome is what became of a request.
+// RequestOutcome is the result of a request.
 // +kubebuilder:validation:Enum=Handled;Refused
 type RequestOutcome string
 

@@ -5,8 +5,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// StackSpec says what a Stack is made from and how it may change. Nothing in it is
-// ever written by the operator.
+// StackSpec defines the source of a Stack and how changes are applied. The operator never writes to
+// it.
 type StackSpec struct {
 	// Source is where the configuration comes from.
 	// +required
@@ -20,8 +20,8 @@ type StackSpec struct {
 	// +kubebuilder:pruning:PreserveUnknownFields
 	Inputs *apiextensionsv1.JSON `json:"inputs,omitempty"`
 
-	// Interval is the time between two cheap checks that nothing moved, from 1m to
-	// 24h. Absent means 10m.
+	// Interval is the time between periodic checks for changed inputs, from 1m to 24h. Absent means
+	// 10m.
 	// +optional
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
@@ -47,8 +47,8 @@ type StackSpec struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('30s') && duration(self) <= duration('24h')",message="spec.timeout must be from 30s to 24h"
 	Timeout *metav1.Duration `json:"timeout,omitempty"`
 
-	// OnFailure says what becomes of what a run did when it fails, is cancelled or takes
-	// too long: Rollback undoes it, Halt leaves it. Absent means Rollback.
+	// OnFailure determines what happens to the changes of a run that fails, is cancelled or times out:
+	// Rollback undoes them, Halt keeps them. Absent means Rollback.
 	// +optional
 	OnFailure FailureMode `json:"onFailure,omitempty"`
 
@@ -59,8 +59,9 @@ type StackSpec struct {
 	// +kubebuilder:validation:Maximum=64
 	Parallelism *int32 `json:"parallelism,omitempty"`
 
-	// ServiceAccountName is the account of the Stack's namespace that Secrets are read
-	// as: a Stack sees what that account may get, and no more. Absent means default.
+	// ServiceAccountName is the ServiceAccount, in the Stack's namespace, that the operator
+	// impersonates to read Secrets. The Stack can use only Secrets that this account may get. Absent
+	// means default.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
@@ -86,18 +87,17 @@ type StackSpec struct {
 	// +kubebuilder:validation:MaxItems=1
 	Providers []ProviderSettings `json:"providers,omitempty"`
 
-	// Suspend stops new work; a run that is going on ends at its next checkpoint. A
-	// deletion is still seen: with policy Orphan it goes through, with policy Destroy
-	// it waits. Absent means false.
+	// Suspend stops new work; a run in progress ends at its next checkpoint. Deletion proceeds under
+	// the policy Orphan and waits under Destroy. Absent means false.
 	// +optional
 	Suspend bool `json:"suspend,omitempty"`
 
-	// Approval says which plans wait for a person. Absent means Destructive.
+	// Approval determines which plans need a manual approval. Absent means Destructive.
 	// +optional
 	Approval *StackApproval `json:"approval,omitempty"`
 
-	// Deletion says what becomes of the resources when the Stack is deleted. Absent
-	// means Orphan.
+	// Deletion determines what happens to the resources when the Stack is deleted. Absent means
+	// Orphan.
 	// +optional
 	Deletion *StackDeletion `json:"deletion,omitempty"`
 
@@ -111,7 +111,7 @@ type StackSpec struct {
 	PlanView *StackPlanView `json:"planView,omitempty"`
 }
 
-// StackPlanView says what those who may read the namespace's ConfigMaps see of a plan.
+// StackPlanView controls how much of a plan is visible to readers of the namespace's ConfigMaps.
 type StackPlanView struct {
 	// Publish is ConfigMap, or None to have no view. Absent means ConfigMap.
 	// +optional
@@ -145,42 +145,41 @@ const (
 	ValuesNone      PlanViewValues = "None"
 )
 
-// FailureMode says what becomes of what a failed run did.
+// FailureMode determines what happens to the changes of a failed run.
 // +kubebuilder:validation:Enum=Rollback;Halt
 type FailureMode string
 
-// What becomes of it.
+// Failure modes.
 const (
-	// FailureRollback undoes it, the latest first.
+	// FailureRollback undoes the changes in reverse order.
 	FailureRollback FailureMode = "Rollback"
-	// FailureHalt leaves it as it is; the rest is planned again.
+	// FailureHalt keeps the changes; the rest is planned again.
 	FailureHalt FailureMode = "Halt"
 )
 
-// SecretsProvider is a kind of place where secrets are.
+// SecretsProvider is a type of secret store.
 // +kubebuilder:validation:Enum=Kubernetes
 type SecretsProvider string
 
 // SecretsKubernetes is the Secrets of the Stack's namespace.
 const SecretsKubernetes SecretsProvider = "Kubernetes"
 
-// StackSecrets maps the names of SecretRef handles to keys of Secrets of the Stack's
-// namespace; no name reaches another one. A name is looked for in refs first; then
-// "secret/key" is that key of that Secret, and a name without a slash a key of
-// defaultSecret.
+// StackSecrets maps the names of SecretRef handles to keys of Secrets in the Stack's namespace. Other
+// namespaces cannot be referenced. A name is looked up in refs first. Otherwise "secret/key" selects
+// that key of that Secret, and a name without a slash selects a key of defaultSecret.
 type StackSecrets struct {
-	// Provider is the kind of place where the secrets are. Absent means Kubernetes.
+	// Provider is the type of secret store. Absent means Kubernetes.
 	// +optional
 	Provider SecretsProvider `json:"provider,omitempty"`
 
-	// DefaultSecret is the Secret that names without a slash are keys of. Absent means
-	// that there is none.
+	// DefaultSecret is the Secret in which names without a slash are looked up. Absent means that
+	// there is none.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
 	DefaultSecret string `json:"defaultSecret,omitempty"`
 
-	// Refs name keys of Secrets one by one, at most 256.
+	// Refs map individual names to keys of Secrets. At most 256 are allowed.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
@@ -188,15 +187,15 @@ type StackSecrets struct {
 	Refs []StackSecretRef `json:"refs,omitempty"`
 }
 
-// StackSecretRef is what one name stands for.
+// StackSecretRef maps one name to a key of a Secret.
 type StackSecretRef struct {
-	// Name as the configuration's SecretRef says it.
+	// Name is the name that the configuration passes to SecretRef.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
 	Name string `json:"name"`
 
-	// SecretKeyRef is where its value is.
+	// SecretKeyRef selects the key that holds the value.
 	// +required
 	SecretKeyRef SecretKeyRef `json:"secretKeyRef"`
 }
@@ -218,7 +217,7 @@ type SecretKeyRef struct {
 	Key string `json:"key"`
 }
 
-// StackSource names exactly one place.
+// StackSource is the location of the configuration. Exactly one field must be set.
 // +kubebuilder:validation:XValidation:rule="has(self.inline) != has(self.configMapRef)",message="spec.source must have exactly one of inline and configMapRef"
 type StackSource struct {
 	// Inline holds the configuration in the Stack itself.
@@ -268,11 +267,11 @@ type ConfigMapSource struct {
 	Entrypoint string `json:"entrypoint"`
 }
 
-// ApprovalRequirement says which plans wait for a person.
+// ApprovalRequirement determines which plans need a manual approval.
 // +kubebuilder:validation:Enum=Always;Destructive;Never
 type ApprovalRequirement string
 
-// Which plans wait.
+// Approval requirements.
 const (
 	// ApprovalAlways: every plan, the destruction of a deleted Stack included.
 	ApprovalAlways ApprovalRequirement = "Always"
@@ -283,8 +282,8 @@ const (
 	ApprovalNever ApprovalRequirement = "Never"
 )
 
-// StackApproval is about approvals. The approval itself is the annotation
-// atlantide.io/approve with the full digest of the plan.
+// StackApproval configures approvals. A plan is approved by setting the annotation
+// atlantide.io/approve to its full digest.
 type StackApproval struct {
 	// Required says which plans wait: Always, Destructive or Never. Absent means
 	// Destructive.
@@ -292,19 +291,20 @@ type StackApproval struct {
 	Required ApprovalRequirement `json:"required,omitempty"`
 }
 
-// DeletionPolicy says what becomes of a deleted Stack's resources.
+// DeletionPolicy determines what happens to the resources of a deleted Stack.
 // +kubebuilder:validation:Enum=Orphan;Destroy
 type DeletionPolicy string
 
-// What becomes of the resources.
+// Deletion policies.
 const (
-	// DeletionOrphan leaves them and their record where they are and says so in one event.
+	// DeletionOrphan keeps the resources and their state, and reports that in one Event.
 	DeletionOrphan DeletionPolicy = "Orphan"
-	// DeletionDestroy destroys them, from what is recorded alone, before the Stack goes.
+	// DeletionDestroy destroys the resources, using only the recorded state, before the Stack is
+	// removed.
 	DeletionDestroy DeletionPolicy = "Destroy"
 )
 
-// StackDeletion is about the deletion of the Stack.
+// StackDeletion configures the deletion of the Stack.
 type StackDeletion struct {
 	// Policy is Orphan or Destroy. Absent means Orphan.
 	// +optional

@@ -19,19 +19,19 @@ type StackStatus struct {
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// LastHandledReconcileAt echoes the request annotation that was last acted on; a
-	// token of more than 253 bytes, or with characters that are not seen, as its digest.
+	// LastHandledReconcileAt is the value of the last reconcile request that was handled. A value that
+	// is longer than 253 bytes or holds invisible characters is shown as its digest.
 	// +optional
 	LastHandledReconcileAt string `json:"lastHandledReconcileAt,omitempty"`
 
-	// LastHandledPurge echoes the request to purge that was last acted on; one of more than
-	// 253 bytes as its digest.
+	// LastHandledPurge is the value of the last purge request that was handled. A value that is longer
+	// than 253 bytes is shown as its digest.
 	// +optional
 	LastHandledPurge string `json:"lastHandledPurge,omitempty"`
 
-	// LastHandledApproval echoes the approval annotation that was used, whose plan was
-	// superseded while it was pending, or that is no full digest; the latter in short.
-	// The same value approves nothing again until the annotation was taken off once.
+	// LastHandledApproval is the last approval annotation that was used, was voided by a newer plan,
+	// or was malformed (then shown as a short hash). The same value approves nothing until the
+	// annotation has been removed and set again.
 	// +optional
 	LastHandledApproval string `json:"lastHandledApproval,omitempty"`
 
@@ -48,8 +48,8 @@ type StackStatus struct {
 	// +kubebuilder:validation:MaxItems=5
 	WaitingFor []WaitingFor `json:"waitingFor,omitempty"`
 
-	// EarlyApproval is present while the approval annotation names a plan that did not
-	// come up yet. It waits for that plan for seven days.
+	// EarlyApproval is present while the approval annotation names a plan that does not exist yet. It
+	// expires after seven days.
 	// +optional
 	EarlyApproval *EarlyApproval `json:"earlyApproval,omitempty"`
 
@@ -65,7 +65,7 @@ type StackStatus struct {
 	// +optional
 	LastApplied *StackApplied `json:"lastApplied,omitempty"`
 
-	// State is about the recorded resources.
+	// State summarizes the recorded resources.
 	// +optional
 	State *StackState `json:"state,omitempty"`
 
@@ -88,11 +88,11 @@ type StackStatus struct {
 	// +kubebuilder:validation:MaxItems=15
 	History []PastRun `json:"history,omitempty"`
 
-	// Outputs is about the committed outputs.
+	// Outputs summarizes the committed outputs.
 	// +optional
 	Outputs *StackOutputs `json:"outputs,omitempty"`
 
-	// Failure is present while the last try failed.
+	// Failure is present if the last attempt failed.
 	// +optional
 	Failure *Failure `json:"failure,omitempty"`
 }
@@ -115,11 +115,11 @@ type StackArtifact struct {
 	Revision string `json:"revision"`
 }
 
-// PlanDecision is what became of a plan.
+// PlanDecision is the approval state of a plan.
 // +kubebuilder:validation:Enum=Pending;NotRequired;Blocked;Approved;Applied;Superseded
 type PlanDecision string
 
-// What became of a plan.
+// Plan decisions.
 const (
 	PlanPending    PlanDecision = "Pending"
 	PlanApproved   PlanDecision = "Approved"
@@ -131,7 +131,7 @@ const (
 	PlanBlocked PlanDecision = "Blocked"
 )
 
-// StackPlan is a plan in short. The ConfigMap "<stack>-plan" shows the whole.
+// StackPlan summarizes a plan. The ConfigMap "<stack>-plan" shows it in full.
 type StackPlan struct {
 	// Digest of the changeset; an approval names it in full.
 	Digest string `json:"digest"`
@@ -144,7 +144,7 @@ type StackPlan struct {
 	// Destructive says that the plan deletes or replaces a resource or takes a guard away.
 	// +optional
 	Destructive bool `json:"destructive,omitempty"`
-	// Decision is what became of the plan.
+	// Decision is the approval state of the plan.
 	Decision PlanDecision `json:"decision"`
 }
 
@@ -166,13 +166,13 @@ type StackApplied struct {
 	StateSerial int64       `json:"stateSerial"`
 }
 
-// StackState is about the recorded resources.
+// StackState summarizes the recorded resources.
 type StackState struct {
 	// Key is the id of the partition that records the resources. It also names the folder of the
 	// Stack's local files. It is absent only in a status that an earlier release wrote.
 	// +optional
 	Key string `json:"key,omitempty"`
-	// Serial moves with every committed change of the state.
+	// Serial increases with every committed change of the state.
 	Serial int64 `json:"serial"`
 	// Resources counts the recorded resources, replaced ones that are not destroyed
 	// yet included.
@@ -185,7 +185,7 @@ type StackLock struct {
 	Lease string `json:"lease"`
 	// Epoch fences the writes of the run.
 	Epoch int64 `json:"epoch"`
-	// Holder is the run.
+	// Holder identifies the run that holds the lock.
 	Holder string `json:"holder"`
 	// Operation is Apply or Destroy.
 	Operation string `json:"operation"`
@@ -193,19 +193,19 @@ type StackLock struct {
 	AcquiredAt metav1.Time `json:"acquiredAt"`
 }
 
-// StackOutputs is about the committed outputs.
+// StackOutputs summarizes the committed outputs.
 type StackOutputs struct {
 	Count int32 `json:"count"`
 }
 
-// Failure is about the tries that failed since the last success.
+// Failure describes the failed attempts since the last success.
 type Failure struct {
-	// Count of failed tries in a row.
+	// Count is the number of consecutive failed attempts.
 	Count int32 `json:"count"`
-	// Class says who can mend it: User, Transient or Unknown.
+	// Class is the class of the error: User, Transient or Unknown.
 	// +kubebuilder:validation:Enum=User;Transient;Unknown
 	Class string `json:"class"`
-	// LastTime is when the last try failed.
+	// LastTime is when the last attempt failed.
 	LastTime metav1.Time `json:"lastTime"`
 	// NextRetryTime is when it is tried again; absent when it waits for a change.
 	// +optional

@@ -83,12 +83,12 @@ spec:
             type: object
           spec:
             description: |-
-              StackSpec says what a Stack is made from and how it may change. Nothing in it is
-              ever written by the operator.
+              StackSpec defines the source of a Stack and how changes are applied. The operator never writes to
+              it.
             properties:
               approval:
-                description: Approval says which plans wait for a person. Absent means
-                  Destructive.
+                description: Approval determines which plans need a manual approval.
+                  Absent means Destructive.
                 properties:
                   required:
                     description: |-
@@ -166,8 +166,8 @@ spec:
                 x-kubernetes-list-type: map
               deletion:
                 description: |-
-                  Deletion says what becomes of the resources when the Stack is deleted. Absent
-                  means Orphan.
+                  Deletion determines what happens to the resources when the Stack is deleted. Absent means
+                  Orphan.
                 properties:
                   policy:
                     description: Policy is Orphan or Destroy. Absent means Orphan.
@@ -181,8 +181,8 @@ spec:
                   means 10.
                 properties:
                   limit:
-                    description: Limit is the most entries of status.history. Absent
-                      means 10.
+                    description: Limit is the maximum number of entries in status.history.
+                      Absent means 10.
                     format: int32
                     maximum: 15
                     minimum: 0
@@ -197,8 +197,8 @@ spec:
                 x-kubernetes-preserve-unknown-fields: true
               interval:
                 description: |-
-                  Interval is the time between two cheap checks that nothing moved, from 1m to
-                  24h. Absent means 10m.
+                  Interval is the time between periodic checks for changed inputs, from 1m to 24h. Absent means
+                  10m.
                 maxLength: 32
                 pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                 type: string
@@ -207,8 +207,8 @@ spec:
                   rule: duration(self) >= duration('1m') && duration(self) <= duration('24h')
               onFailure:
                 description: |-
-                  OnFailure says what becomes of what a run did when it fails, is cancelled or takes
-                  too long: Rollback undoes it, Halt leaves it. Absent means Rollback.
+                  OnFailure determines what happens to the changes of a run that fails, is cancelled or times out:
+                  Rollback undoes them, Halt keeps them. Absent means Rollback.
                 enum:
                 - Rollback
                 - Halt
@@ -419,30 +419,32 @@ spec:
                 properties:
                   defaultSecret:
                     description: |-
-                      DefaultSecret is the Secret that names without a slash are keys of. Absent means
-                      that there is none.
+                      DefaultSecret is the Secret in which names without a slash are looked up. Absent means that
+                      there is none.
                     maxLength: 253
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                     type: string
                   provider:
-                    description: Provider is the kind of place where the secrets are.
-                      Absent means Kubernetes.
+                    description: Provider is the type of secret store. Absent means
+                      Kubernetes.
                     enum:
                     - Kubernetes
                     type: string
                   refs:
-                    description: Refs name keys of Secrets one by one, at most 256.
+                    description: Refs map individual names to keys of Secrets. At
+                      most 256 are allowed.
                     items:
-                      description: StackSecretRef is what one name stands for.
+                      description: StackSecretRef maps one name to a key of a Secret.
                       properties:
                         name:
-                          description: Name as the configuration's SecretRef says
-                            it.
+                          description: Name is the name that the configuration passes
+                            to SecretRef.
                           maxLength: 512
                           minLength: 1
                           type: string
                         secretKeyRef:
-                          description: SecretKeyRef is where its value is.
+                          description: SecretKeyRef selects the key that holds the
+                            value.
                           properties:
                             key:
                               description: Key of its data.
@@ -472,8 +474,9 @@ spec:
                 type: object
               serviceAccountName:
                 description: |-
-                  ServiceAccountName is the account of the Stack's namespace that Secrets are read
-                  as: a Stack sees what that account may get, and no more. Absent means default.
+                  ServiceAccountName is the ServiceAccount, in the Stack's namespace, that the operator
+                  impersonates to read Secrets. The Stack can use only Secrets that this account may get. Absent
+                  means default.
                 maxLength: 253
                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                 type: string
@@ -538,9 +541,8 @@ spec:
                   rule: has(self.inline) != has(self.configMapRef)
               suspend:
                 description: |-
-                  Suspend stops new work; a run that is going on ends at its next checkpoint. A
-                  deletion is still seen: with policy Orphan it goes through, with policy Destroy
-                  it waits. Absent means false.
+                  Suspend stops new work; a run in progress ends at its next checkpoint. Deletion proceeds under
+                  the policy Orphan and waits under Destroy. Absent means false.
                 type: boolean
               timeout:
                 description: |-
@@ -649,8 +651,8 @@ spec:
                 x-kubernetes-list-type: map
               earlyApproval:
                 description: |-
-                  EarlyApproval is present while the approval annotation names a plan that did not
-                  come up yet. It waits for that plan for seven days.
+                  EarlyApproval is present while the approval annotation names a plan that does not exist yet. It
+                  expires after seven days.
                 properties:
                   digest:
                     description: Digest of the approved plan.
@@ -664,21 +666,22 @@ spec:
                 - since
                 type: object
               failure:
-                description: Failure is present while the last try failed.
+                description: Failure is present if the last attempt failed.
                 properties:
                   class:
-                    description: 'Class says who can mend it: User, Transient or Unknown.'
+                    description: 'Class is the class of the error: User, Transient
+                      or Unknown.'
                     enum:
                     - User
                     - Transient
                     - Unknown
                     type: string
                   count:
-                    description: Count of failed tries in a row.
+                    description: Count is the number of consecutive failed attempts.
                     format: int32
                     type: integer
                   lastTime:
-                    description: LastTime is when the last try failed.
+                    description: LastTime is when the last attempt failed.
                     format: date-time
                     type: string
                   nextRetryTime:
@@ -707,7 +710,7 @@ spec:
                         It is absent for a deletion.
                       type: string
                     cause:
-                      description: Cause is why there was something to do.
+                      description: Cause is what triggered the run.
                       properties:
                         kind:
                           description: Kind is Source, Input, Drift or Request.
@@ -770,19 +773,19 @@ spec:
                 type: object
               lastHandledApproval:
                 description: |-
-                  LastHandledApproval echoes the approval annotation that was used, whose plan was
-                  superseded while it was pending, or that is no full digest; the latter in short.
-                  The same value approves nothing again until the annotation was taken off once.
+                  LastHandledApproval is the last approval annotation that was used, was voided by a newer plan,
+                  or was malformed (then shown as a short hash). The same value approves nothing until the
+                  annotation has been removed and set again.
                 type: string
               lastHandledPurge:
                 description: |-
-                  LastHandledPurge echoes the request to purge that was last acted on; one of more than
-                  253 bytes as its digest.
+                  LastHandledPurge is the value of the last purge request that was handled. A value that is longer
+                  than 253 bytes is shown as its digest.
                 type: string
               lastHandledReconcileAt:
                 description: |-
-                  LastHandledReconcileAt echoes the request annotation that was last acted on; a
-                  token of more than 253 bytes, or with characters that are not seen, as its digest.
+                  LastHandledReconcileAt is the value of the last reconcile request that was handled. A value that
+                  is longer than 253 bytes or holds invisible characters is shown as its digest.
                 type: string
               lock:
                 description: Lock is present while a run holds this Stack's lock.
@@ -796,7 +799,7 @@ spec:
                     format: int64
                     type: integer
                   holder:
-                    description: Holder is the run.
+                    description: Holder identifies the run that holds the lock.
                     type: string
                   lease:
                     description: Lease is the name of the Lease in the operator's
@@ -818,7 +821,7 @@ spec:
                 format: int64
                 type: integer
               outputs:
-                description: Outputs is about the committed outputs.
+                description: Outputs summarizes the committed outputs.
                 properties:
                   count:
                     format: int32
@@ -834,7 +837,7 @@ spec:
                     format: date-time
                     type: string
                   decision:
-                    description: Decision is what became of the plan.
+                    description: Decision is the approval state of the plan.
                     enum:
                     - Pending
                     - NotRequired
@@ -895,7 +898,7 @@ spec:
                   Requests echoes the cancel, unlock and purge annotations that were answered. An entry
                   goes when its annotation is removed.
                 items:
-                  description: RequestEcho says what became of a request annotation.
+                  description: RequestEcho reports the result of a request annotation.
                   properties:
                     at:
                       description: At is when the request was answered.
@@ -951,7 +954,7 @@ spec:
                 - total
                 type: object
               state:
-                description: State is about the recorded resources.
+                description: State summarizes the recorded resources.
                 properties:
                   key:
                     description: |-
@@ -965,7 +968,8 @@ spec:
                     format: int32
                     type: integer
                   serial:
-                    description: Serial moves with every committed change of the state.
+                    description: Serial increases with every committed change of the
+                      state.
                     format: int64
                     type: integer
                 required:
