@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// delayed are the entries whose time is to come, the earliest first.
+// delayed is a min-heap of the entries that are not due yet.
 type delayed[T comparable] []*entry[T]
 
 func (d delayed[T]) Len() int           { return len(d) }
@@ -15,14 +15,14 @@ func (d delayed[T]) Swap(i, j int) {
 	d[i].index, d[j].index = i, j
 }
 
-// Push is for package heap.
+// Push implements heap.Interface.
 func (d *delayed[T]) Push(x any) {
 	e := x.(*entry[T])
 	e.index = len(*d)
 	*d = append(*d, e)
 }
 
-// Pop is for package heap.
+// Pop implements heap.Interface.
 func (d *delayed[T]) Pop() any {
 	last := len(*d) - 1
 	e := (*d)[last]
@@ -41,7 +41,7 @@ func (q *Queue[T]) undelay(e *entry[T]) {
 	e.at = time.Time{}
 }
 
-// expire makes ready whatever the time has come for.
+// expire moves the entries that are due to the ready lists.
 func (q *Queue[T]) expire(now time.Time) {
 	for len(q.delayed) > 0 && !q.delayed[0].at.After(now) {
 		e := q.delayed[0]
@@ -50,10 +50,10 @@ func (q *Queue[T]) expire(now time.Time) {
 	}
 }
 
-// alarm is the call that is due when the next delay ends.
+// alarm is the timer for the end of the next delay.
 type alarm struct {
 	at   time.Time
-	stop func() bool // nil = none is due
+	stop func() bool // nil if no timer is set
 }
 
 func (a *alarm) cancel() {
@@ -63,10 +63,10 @@ func (a *alarm) cancel() {
 	}
 }
 
-// arm sees to it that workers are woken when the next delay ends.
+// arm sets the timer that wakes the workers when the next delay ends.
 func (q *Queue[T]) arm() {
 	if len(q.delayed) == 0 || q.down || q.alarm.stop != nil && !q.delayed[0].at.Before(q.alarm.at) {
-		return // one that comes too early finds nothing and sets the next
+		return // a timer that fires early just sets the next one
 	}
 	q.alarm.cancel()
 	at := q.delayed[0].at

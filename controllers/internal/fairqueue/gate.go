@@ -6,8 +6,8 @@ import (
 	"sync"
 )
 
-// Gate lets a number of things happen at once, shared by tenants as workers are: none has
-// the last free place beside others of its own, and who waits takes turns.
+// Gate is a semaphore that tenants share like workers: a tenant that holds a slot never takes the last
+// free one, and waiting tenants take turns.
 type Gate struct {
 	places int
 
@@ -20,15 +20,15 @@ type Gate struct {
 type visitor struct {
 	held    int
 	turn    uint64    // when it last got a place or began to wait for one
-	waiting list.List // of chan struct{}, closed when the place is there
+	waiting list.List // of chan struct{}, closed on admission
 }
 
-// NewGate makes a gate of so many places, 1 at least.
+// NewGate returns a gate with the given number of slots, at least 1.
 func NewGate(places int) *Gate {
 	return &Gate{places: max(places, 1), tenants: map[string]*visitor{}}
 }
 
-// Enter waits for a place; leave must be called once. Its error is the context's.
+// Enter waits for a slot, or returns the context's error. leave must be called exactly once.
 func (g *Gate) Enter(ctx context.Context, tenant string) (leave func(), err error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
@@ -43,7 +43,7 @@ func (g *Gate) Enter(ctx context.Context, tenant string) (leave func(), err erro
 	}
 	g.mu.Lock()
 	select {
-	case <-place: // it came at the same moment
+	case <-place: // admitted just as ctx ended
 		g.mu.Unlock()
 		leave()
 	default:
@@ -80,7 +80,7 @@ func (g *Gate) leave(tenant string) {
 	g.retire(tenant)
 }
 
-// admit gives the free places to those whose turn it is.
+// admit gives the free slots to the next waiters.
 func (g *Gate) admit() {
 	for {
 		var next *visitor

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 )
 
-// A tenant leaves a place to the others, and places go by turns.
+// A tenant leaves one slot free for others, and waiters take turns.
 func TestGate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := NewGate(3)
@@ -51,7 +51,7 @@ func TestGate(t *testing.T) {
 	})
 }
 
-// Who gives up waiting takes no place.
+// A waiter that gives up takes no slot.
 func TestGateGivenUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := NewGate(1)
@@ -78,7 +78,7 @@ func TestGateGivenUp(t *testing.T) {
 	})
 }
 
-// However many come and give up at once, there are never more inside than there are places.
+// Concurrent entries and cancellations never exceed the number of slots.
 func TestGateConcurrentUse(t *testing.T) {
 	const places, tenants = 3, 4
 	g := NewGate(places)

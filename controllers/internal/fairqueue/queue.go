@@ -11,13 +11,13 @@ import (
 
 // Options of a Queue.
 type Options[T comparable] struct {
-	Workers     int            // that take from the queue; 0 = 1
-	Tenant      func(T) string // whose an item is
+	Workers     int            // number of workers; 0 = 1
+	Tenant      func(T) string // returns the tenant of an item
 	RateLimiter workqueue.TypedRateLimiter[T]
-	// Waited is told how long what is taken was ready before; nil = nobody is. It must not
-	// call the queue.
+	// Waited, if set, is called with the time that each dequeued item spent ready. It must not call
+	// the queue.
 	Waited func(Class, time.Duration)
-	// Now and AfterFunc are the clock; nil = the machine's.
+	// Now and AfterFunc default to the system clock.
 	Now       func() time.Time
 	AfterFunc func(time.Duration, func()) (stop func() bool)
 }
@@ -27,14 +27,14 @@ type Queue[T comparable] struct {
 	options Options[T]
 
 	mu      sync.Mutex
-	changed *sync.Cond         // there may be something to take
-	entries map[T]*entry[T]    // what is queued: ready, delayed or worked on at the moment
-	working map[T]bool         // what workers have
-	tenants map[string]*tenant // with something ready or a worker
+	changed *sync.Cond         // signalled when an item may be available
+	entries map[T]*entry[T]    // queued items: ready, delayed, or added during processing
+	working map[T]bool         // items being processed
+	tenants map[string]*tenant // tenants with a ready item or a worker
 	delayed delayed[T]
 	alarm   alarm
-	order   uint64 // of what became ready, and of tenants' turns
-	passed  int    // picks in a row that passed the tenant that waits for longest
+	order   uint64 // sequence number for ready entries and tenants' turns
+	passed  int    // consecutive picks that skipped the longest-waiting tenant
 	down    bool
 }
 
@@ -71,8 +71,8 @@ func New[T comparable](o Options[T]) *Queue[T] {
 	return q
 }
 
-// AddWithOpts queues items. One that is queued already keeps the higher of the two classes,
-// behind what has that class, and the earlier of the two times.
+// AddWithOpts queues items. An item that is queued already keeps the earlier time and the higher
+// class; if it is promoted, it goes to the back of its new class.
 func (q *Queue[T]) AddWithOpts(o priorityqueue.AddOpts, items ...T) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -130,7 +130,7 @@ func (q *Queue[T]) add(item T, class Class, after time.Duration) {
 	}
 }
 
-// Get waits for something to work on; Done must follow.
+// Get blocks until an item is available. The caller must call Done.
 func (q *Queue[T]) Get() (item T, shutdown bool) {
 	item, _, shutdown = q.GetWithPriority()
 	return item, shutdown
@@ -149,8 +149,7 @@ func (q *Queue[T]) GetWithPriority() (item T, priority int, shutdown bool) {
 	return item, 0, true
 }
 
-// take gives the next item to a worker that is free; nil = there is nothing that it may
-// have.
+// take dequeues the next entry, or returns nil if none is eligible.
 func (q *Queue[T]) take() *entry[T] {
 	now := q.options.Now()
 	q.expire(now)
@@ -185,7 +184,7 @@ func (q *Queue[T]) Done(item T) {
 // Add queues an item in the highest class.
 func (q *Queue[T]) Add(item T) { q.AddWithOpts(priorityqueue.AddOpts{}, item) }
 
-// AddAfter queues an item once that time is over.
+// AddAfter queues an item after a delay.
 func (q *Queue[T]) AddAfter(item T, after time.Duration) {
 	q.AddWithOpts(priorityqueue.AddOpts{After: after}, item)
 }
@@ -195,7 +194,7 @@ func (q *Queue[T]) AddRateLimited(item T) {
 	q.AddWithOpts(priorityqueue.AddOpts{RateLimited: true}, item)
 }
 
-// Forget ends what the rate limiter remembers of an item.
+// Forget resets the rate limiter for an item.
 func (q *Queue[T]) Forget(item T) { q.options.RateLimiter.Forget(item) }
 
 // NumRequeues is how often the rate limiter was asked about an item.

@@ -170,8 +170,7 @@ func TestOrder(t *testing.T) {
 	}
 }
 
-// An item is worked on by one worker; what is added meanwhile comes after that, in the
-// highest class that it was added in.
+// An item that is added during processing is requeued afterwards, in its highest class.
 func TestAddedWhileWorkedOn(t *testing.T) {
 	b := newBench(3)
 	b.put(Retry, "a/1")
@@ -251,7 +250,7 @@ func TestNothingStarves(t *testing.T) {
 	}
 }
 
-// What is told of a queue: how much of what waits, and for how long.
+// The queue reports its depth and longest wait by class.
 func TestWaiting(t *testing.T) {
 	b := newBench(2)
 	b.put(Retry, "a/1", "b/1")
@@ -316,9 +315,8 @@ func TestDelaysWake(t *testing.T) {
 	})
 }
 
-// A model of what a workqueue is: what it holds, what is worked on, and of which class and
-// from when on each item is. Which of the items that may be next is next, is for the queue
-// to say, as long as the laws hold.
+// A reference model of a workqueue: the queued and active items, with their classes and due times. It
+// allows any eligible item to be next.
 type model struct {
 	*bench
 	queued  map[string]modelEntry
@@ -430,8 +428,8 @@ func TestQueueIsAWorkqueue(t *testing.T) {
 	})
 }
 
-// Many workers and many who add: no item is worked on twice at once, no tenant has more
-// workers than its share, and what is added last is worked on after that.
+// Under concurrent use no item is processed twice at once, no tenant exceeds its share, and no add is
+// lost.
 func TestConcurrentUse(t *testing.T) {
 	const workers, tenants, items, adds = 4, 3, 5, 400
 	q := New(Options[string]{Workers: workers, Tenant: tenantOf, RateLimiter: workqueue.DefaultTypedControllerRateLimiter[string]()})

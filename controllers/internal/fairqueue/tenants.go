@@ -5,21 +5,21 @@ import (
 	"time"
 )
 
-// One pick in so many goes to what waits for longest, whatever its class.
+// To prevent starvation, every nth pick goes to the longest waiter, whatever its class.
 const (
 	tenantPatience = 4 // among tenants
-	itemPatience   = 8 // among the items of one
+	itemPatience   = 8 // among the items of one tenant
 )
 
-// tenant is one of those that share the workers.
+// tenant is the queue state of one tenant.
 type tenant struct {
 	ready   [classes]list.List // of *entry, in the order in which they became ready
 	working int                // workers that it has
 	turn    uint64             // when it last got a worker or began to wait for one
-	passed  int                // picks in a row that passed the item that waits for longest
+	passed  int                // consecutive picks that skipped the longest-waiting item
 }
 
-// best is the highest class in which something is ready; classes = nothing is.
+// best returns the most urgent class with a ready item, or classes if there is none.
 func (t *tenant) best() Class {
 	for c := range classes {
 		if t.ready[c].Len() > 0 {
@@ -29,12 +29,10 @@ func (t *tenant) best() Class {
 	return classes
 }
 
-// next is the entry whose turn it is, of the tenant whose turn it is; nil without one that a
-// worker may have. The lists are left as they are.
+// next returns the entry to process next without dequeuing it, or nil if none is eligible.
 //
-// Tenants come in the order of their best classes, and of their turns within one. Every few
-// picks it is the turn alone that counts, so that a tenant in a low class waits for a bounded
-// number of picks, as every entry of a tenant does (pick).
+// Tenants are ordered by their most urgent class, then by turn. Every few picks the class is ignored,
+// which bounds the wait of a tenant with only low-priority work. pick does the same within a tenant.
 func (q *Queue[T]) next() *entry[T] {
 	free := q.options.Workers - len(q.working)
 	var first, longest *tenant
@@ -62,7 +60,7 @@ func (q *Queue[T]) next() *entry[T] {
 	return pick[T](first)
 }
 
-// pick is the entry of a tenant whose turn it is.
+// pick returns the next entry of a tenant.
 func pick[T comparable](t *tenant) *entry[T] {
 	var first, longest *entry[T]
 	for c := range classes {
@@ -86,8 +84,8 @@ func pick[T comparable](t *tenant) *entry[T] {
 	return first
 }
 
-// ready puts an entry behind those of its tenant and class. While its item is worked on it
-// waits for the end of that.
+// ready appends an entry to the list of its tenant and class. If its item is being processed, that is
+// deferred until Done.
 func (q *Queue[T]) ready(e *entry[T]) {
 	if q.working[e.item] {
 		return
@@ -105,7 +103,7 @@ func (q *Queue[T]) unready(e *entry[T]) {
 	e.place = nil
 }
 
-// tenantOf is the one that an item belongs to.
+// tenantOf returns the tenant of an item.
 func (q *Queue[T]) tenantOf(item T) *tenant {
 	name := q.options.Tenant(item)
 	t := q.tenants[name]
@@ -116,7 +114,7 @@ func (q *Queue[T]) tenantOf(item T) *tenant {
 	return t
 }
 
-// retire forgets the tenant of an item if it neither has nor waits for anything.
+// retire drops the tenant of an item if it has no worker and no ready item.
 func (q *Queue[T]) retire(item T) {
 	if t := q.tenantOf(item); t.working == 0 && t.best() == classes {
 		delete(q.tenants, q.options.Tenant(item))
@@ -128,13 +126,13 @@ func (q *Queue[T]) tick() uint64 {
 	return q.order
 }
 
-// Waiting is what is ready in one class.
+// Waiting describes the ready items of one class.
 type Waiting struct {
 	Depth   int
-	Longest time.Duration // that an item of it has waited
+	Longest time.Duration // wait of the oldest item
 }
 
-// Waiting is what is ready, by class.
+// Waiting describes the ready items by class.
 func (q *Queue[T]) Waiting() [classes]Waiting {
 	q.mu.Lock()
 	defer q.mu.Unlock()

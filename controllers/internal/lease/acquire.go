@@ -44,8 +44,8 @@ func (l *locker) Acquire(ctx context.Context) (lease.Handle, error) {
 }
 
 func (l *locker) acquire(ctx context.Context, holder string) (lease.Handle, error) {
-	asked := map[int64]lease.Moment{} // before the writes of this acquisition, by epoch
-	left := ""                        // who held the Lease that was written over
+	asked := map[int64]lease.Moment{} // time just before each write, by epoch
+	left := ""                        // the previous holder
 	var last error                    // of a write
 	for range attempts {
 		seen, err := l.get(ctx)
@@ -53,14 +53,14 @@ func (l *locker) acquire(ctx context.Context, holder string) (lease.Handle, erro
 			return nil, l.unreachable("read", err)
 		}
 		if holderOf(seen) == holder {
-			// A write of ours whose answer was lost.
+			// Our earlier write succeeded, but its response was lost.
 			return l.claim(ctx, seen, holder, asked[epochOf(seen)], left)
 		}
 		if err := l.refuseHeld(seen); err != nil {
 			return nil, err
 		}
-		// Only now: an epoch minted after the look and before the write orders epochs
-		// as acquisitions (LS-8).
+		// Minting between the read and the write makes epochs increase in the order of acquisition
+		// (LS-8).
 		epoch, err := l.options.Epochs.Mint(ctx, l.partition)
 		if err != nil {
 			return nil, err
@@ -71,7 +71,7 @@ func (l *locker) acquire(ctx context.Context, holder string) (lease.Handle, erro
 		if err == nil {
 			return l.claim(ctx, written, holder, moment, left)
 		}
-		// A conflict, or no answer: what is there now decides.
+		// After a conflict or a lost response, read the Lease again.
 		if last = l.unwritten(seen, err); ctx.Err() != nil || refused(err) {
 			break
 		}
@@ -79,8 +79,8 @@ func (l *locker) acquire(ctx context.Context, holder string) (lease.Handle, erro
 	return nil, last
 }
 
-// unwritten is the error of a write that failed: a LockError when somebody else wrote
-// or removed the same Lease.
+// unwritten converts a failed write into an error: a LockError if another process wrote or removed the
+// Lease.
 func (l *locker) unwritten(seen *v1.Lease, err error) error {
 	switch {
 	case seen == nil && apierrors.IsAlreadyExists(err), seen != nil && (apierrors.IsConflict(err) || apierrors.IsNotFound(err)):
@@ -92,14 +92,13 @@ func (l *locker) unwritten(seen *v1.Lease, err error) error {
 	}
 }
 
-// refused reports whether the API server understood a write and does not let us make
-// it: the same again would cost an epoch and get the same answer.
+// refused reports whether the API server rejected a write for good. A retry would waste an epoch.
 func refused(err error) bool {
 	return apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
 }
 
-// refuseHeld is a LockError unless the lease is free, or its record has not changed on
-// this process's clock for as long as it lasts. Remote times are not read (LS-7).
+// refuseHeld returns a LockError unless the Lease is free, or has been unchanged for its whole
+// duration by this process's clock. Remote timestamps are ignored (LS-7).
 func (l *locker) refuseHeld(seen *v1.Lease) error {
 	now := l.options.Clock.Now()
 	o := observationOf(seen, now, l.options.TTL)
@@ -111,7 +110,7 @@ func (l *locker) refuseHeld(seen *v1.Lease) error {
 		o.holder, o.duration, now.Sub(since).Round(time.Second), epochOf(seen))
 }
 
-// claim makes the written Lease count: from here on nobody else's writes commit.
+// claim records the Lease's epoch in the state store, which then rejects all other writers.
 func (l *locker) claim(ctx context.Context, written *v1.Lease, holder string, asked lease.Moment, left string) (lease.Handle, error) {
 	fence := model.Fence{Epoch: epochOf(written), Holder: holder}
 	transitions := ptr.Deref(written.Spec.LeaseTransitions, 0)
@@ -127,16 +126,16 @@ func (l *locker) claim(ctx context.Context, written *v1.Lease, holder string, as
 	}
 	l.observe(l.partition, observation{})
 	h := newHandle(l, fence, written, asked, left)
-	if err := h.Check(); err != nil { // taking the lock took longer than it lasts
+	if err := h.Check(); err != nil { // the lock expired while it was being acquired
 		return nil, errors.Join(err, l.giveBack(ctx, fence, written))
 	}
 	h.Start()
 	return h, nil
 }
 
-// clear frees the Lease if it is still that of the fence, keeping transitions and
-// epoch. It goes on when ctx was cancelled: nobody else does it. written is the Lease
-// as this holder last wrote it; it is read again only after a conflict.
+// clear frees the Lease if the fence still holds it, keeping its transitions and epoch. It ignores the
+// cancellation of ctx, since nobody else would clean up. written is this holder's last write; the
+// Lease is read again only after a conflict.
 func (l *locker) clear(ctx context.Context, fence model.Fence, written *v1.Lease) error {
 	ctx = context.WithoutCancel(ctx)
 	var err error
@@ -158,9 +157,8 @@ func (l *locker) clear(ctx context.Context, fence model.Fence, written *v1.Lease
 	return l.unreachable("released", err)
 }
 
-// Delete removes the Lease of a Stack whose finalizer is done: its last act (LS-3). A
-// lease that is held, and not long enough unchanged to be taken over, is a LockError;
-// one that is not there is no error.
+// Delete removes the Lease of a Stack at the end of finalization (LS-3). It returns a LockError if the
+// Lease is held and has not expired. A missing Lease is not an error.
 func (l *Leases) Delete(ctx context.Context, stack types.NamespacedName, partition string) error {
 	k := l.locker(stack, partition)
 	seen, err := k.get(ctx)
@@ -176,7 +174,7 @@ func (l *Leases) Delete(ctx context.Context, stack types.NamespacedName, partiti
 	}
 	ctx, cancel := context.WithTimeout(ctx, l.options.RequestTimeout)
 	defer cancel()
-	// Only this very record: somebody may take it in this moment.
+	// The preconditions guard against a concurrent acquisition.
 	err = l.options.Client.Leases(l.options.Namespace).Delete(ctx, k.leaseName, metav1.DeleteOptions{
 		Preconditions: &metav1.Preconditions{UID: &seen.UID, ResourceVersion: &seen.ResourceVersion}})
 	switch {

@@ -153,7 +153,7 @@ func TestTakeover(t *testing.T) {
 			w.refused(operator)
 			w.clock.Step(59 * time.Second)
 			w.Expect(w.refused(operator)).To(ContainSubstring("59s"))
-			// It lives after all: the wait starts again.
+			// The holder renews, which restarts the wait.
 			w.edit(func(l *v1.Lease) {
 				l.Spec.RenewTime = new(metav1.NewMicroTime(start.Add(remote + time.Second)))
 			})
@@ -200,8 +200,7 @@ func TestDeletedLease(t *testing.T) {
 	w.Expect(h.Check()).To(Succeed())
 }
 
-// What stands between the look and the claim: each accident ends in one holder or in
-// an error that leaves the lock free.
+// Every fault between the read and the claim ends with one holder, or with an error and a free lock.
 func TestAcquireAccidents(t *testing.T) {
 	overtaken := func(w *world) error { // a newer claim lands first
 		epoch, err := w.store.Mint(w.Context(), w.partition)
@@ -311,8 +310,7 @@ func TestAcquireAccidents(t *testing.T) {
 	}
 }
 
-// A write that the API server refuses says so at once: it costs one epoch and is
-// nobody else's lock.
+// A forbidden write fails at once, costs one epoch, and is not reported as a held lock.
 func TestAcquireForbidden(t *testing.T) {
 	for _, verb := range []string{"create", "update"} {
 		t.Run(verb, func(t *testing.T) {
@@ -397,7 +395,7 @@ func TestDelete(t *testing.T) {
 	w.Expect(w.live()).To(BeNil())
 }
 
-// Any write to the record shows that somebody is there, whatever it left alone.
+// Any write to the Lease restarts the wait for its expiry.
 func TestTakeoverSeesEveryChange(t *testing.T) {
 	w := newWorld(t)
 	w.acquire(w.operator("dead")).Abandon()

@@ -8,7 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
 )
 
-// hands is the process's clock as a lock is kept by it: both hands of it (LS-12).
+// hands returns the monotonic and the wall clock, both of which a lock is checked against (LS-12).
 func (l *Leases) hands() lease.Clock { return hands{l.options.Clock, l.options.Wall} }
 
 type hands struct {

@@ -20,7 +20,7 @@ type handle struct {
 	locker *locker
 	left   string // who held the Lease when it was taken over, "" if it was free
 
-	record *v1.Lease // as last written; of the renewal alone while it runs
+	record *v1.Lease // as last written; owned by the renewal goroutine while that runs
 
 	end sync.Once
 }
@@ -31,7 +31,7 @@ var (
 	_ lease.Successor = (*handle)(nil)
 )
 
-// newHandle is the lock of a Lease that was written after asked.
+// newHandle returns the handle of a Lease. asked is the time just before it was written.
 func newHandle(l *locker, fence model.Fence, written *v1.Lease, asked lease.Moment, left string) *handle {
 	h := &handle{locker: l, record: written, left: left}
 	h.Keeper = lease.NewKeeper(lease.Keeping{
@@ -48,7 +48,7 @@ func newHandle(l *locker, fence model.Fence, written *v1.Lease, asked lease.Mome
 // TookOver implements lease.Successor.
 func (h *handle) TookOver() (holder string) { return h.left }
 
-// renew writes the time of the next renewal over the record (LS-9).
+// renew updates the Lease's renewTime (LS-9).
 func (h *handle) renew(ctx context.Context, sent time.Time) error {
 	l := h.locker
 	for range attempts {
@@ -87,22 +87,21 @@ func (h *handle) Release(ctx context.Context) (err error) {
 		err = h.locker.giveBack(ctx, h.Fence(), h.record)
 		h.locker.leave(h.locker.partition)
 		if lost {
-			err = nil // the loss was reported; this was a courtesy to the next holder
+			err = nil // the loss was already reported; the release was best effort
 		}
 	})
 	return err
 }
 
-// giveBack frees the lock in the store, then in the API server, each only if it is
-// still that of the fence.
+// giveBack releases the lock in the store and then in the API server, in each only if the fence still
+// holds it.
 func (l *locker) giveBack(ctx context.Context, fence model.Fence, written *v1.Lease) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*l.options.RequestTimeout)
 	defer cancel()
 	return errors.Join(l.options.Epochs.ClearHolder(ctx, l.partition, fence), l.clear(ctx, fence, written))
 }
 
-// Abandon implements lease.Handle: the Lease lapses, and its holder is waited for like
-// any other.
+// Abandon implements lease.Handle. It stops renewing and lets the Lease expire.
 func (h *handle) Abandon() {
 	h.end.Do(func() {
 		h.End("it was abandoned")

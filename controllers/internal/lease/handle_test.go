@@ -164,7 +164,7 @@ func TestAPIServerHangs(t *testing.T) {
 	w.Expect(model.IsKind(w.write(h.Fence()), model.FencedWriteError)).To(BeTrue(), "the store was told")
 }
 
-// What is abandoned lapses: its own process waits for it like any other.
+// An abandoned Lease must expire, even for the process that held it.
 func TestAbandon(t *testing.T) {
 	w := newWorld(t)
 	operator := w.operator("pod")
@@ -178,8 +178,7 @@ func TestAbandon(t *testing.T) {
 	w.Expect(model.IsKind(w.write(h.Fence()), model.FencedWriteError)).To(BeTrue())
 }
 
-// EX-39: every renewal is told, the failed ones with what went wrong, and a sink that
-// fails costs none.
+// EX-39: every renewal is reported, with its error if any. A failing sink does not stop renewals.
 func TestRenewalsAreTold(t *testing.T) {
 	w := newWorld(t)
 	f := &faults{LeasesGetter: w.client}
@@ -229,7 +228,7 @@ func TestClocksThatDisagree(t *testing.T) {
 	}
 }
 
-// LS-17: who takes a Lease over that nobody gave back knows it.
+// LS-17: a takeover reports the previous holder.
 func TestTookOver(t *testing.T) {
 	w := newWorld(t)
 	free := w.acquire(w.operator("first"))

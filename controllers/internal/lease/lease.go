@@ -1,8 +1,7 @@
-// Package lease owns the operator's lock: one coordination.k8s.io Lease per Stack in
-// the operator's own namespace, and an epoch from the state store that fences every
-// write (engine.md 6.7 to 6.11). The Lease gives waiting, taking over and the
-// exclusion of provider calls; the epoch gives the exclusion of writes, whatever
-// clocks and API servers do.
+// Package lease implements the operator's lock: one coordination.k8s.io Lease per Stack in the
+// operator's namespace, and an epoch from the state store that fences every write (engine.md 6.7 to
+// 6.11). The Lease provides waiting, takeover and mutual exclusion of provider calls. The epoch
+// excludes stale state writes, whatever clocks and API servers do.
 //
 // It must never know what a run does, nor read remote clocks: a lease has expired
 // when this process has seen the same record for its whole duration.
@@ -47,14 +46,13 @@ type Options struct {
 	RequestTimeout time.Duration
 
 	Clock    clock.Clock                       // nil = the real one, whose times are monotonic
-	Wall     func() time.Time                  // what the machine takes for the time; nil = Clock's time without its monotonic part
+	Wall     func() time.Time                  // wall clock; nil = Clock without its monotonic reading
 	NewRunID func() string                     // nil = 12 random hex digits
 	Jitter   func(time.Duration) time.Duration // of the renewal interval; nil = up to a tenth shorter
 }
 
-// Leases makes the locks of Stacks. It is safe for concurrent use. What it has seen of
-// other holders it remembers between tries, so that a caller who was refused only has
-// to come back.
+// Leases creates the locks of Stacks. It is safe for concurrent use. It remembers other holders
+// between attempts, so a caller waits for expiry simply by retrying.
 type Leases struct {
 	options Options
 
@@ -64,7 +62,7 @@ type Leases struct {
 
 // local is what this process knows of one partition.
 type local struct {
-	holder   string // of the run of this process that is in or about to be (LS-19)
+	holder   string // the local run that holds or is acquiring the lock (LS-19)
 	observed observation
 }
 
@@ -124,7 +122,7 @@ func (l *Leases) locker(stack types.NamespacedName, partition string) *locker {
 	return &locker{Leases: l, partition: partition, stack: stack, leaseName: Name(stack, partition)}
 }
 
-// enter is the lock between the workers of this process (LS-19).
+// enter takes the in-process lock of a partition (LS-19).
 func (l *Leases) enter(partition, holder string) (inside string, entered bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -136,7 +134,7 @@ func (l *Leases) enter(partition, holder string) (inside string, entered bool) {
 	return "", true
 }
 
-// leave ends what enter began. What was observed stays while somebody else holds.
+// leave releases the in-process lock. The observation of another holder is kept.
 func (l *Leases) leave(partition string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -144,7 +142,7 @@ func (l *Leases) leave(partition string) {
 	l.drop(partition)
 }
 
-// forget ends the memory of a Lease that is gone.
+// forget drops the observation of a deleted Lease.
 func (l *Leases) forget(partition string) {
 	l.observe(partition, observation{})
 	l.mu.Lock()
@@ -152,14 +150,14 @@ func (l *Leases) forget(partition string) {
 	l.drop(partition)
 }
 
-// drop removes what says nothing any more. The caller holds mu.
+// drop removes an empty entry. The caller holds mu.
 func (l *Leases) drop(partition string) {
 	if p := l.partitions[partition]; p != nil && *p == (local{}) {
 		delete(l.partitions, partition)
 	}
 }
 
-// of is what is known of a partition. The caller holds mu.
+// of returns the entry of a partition, creating it if needed. The caller holds mu.
 func (l *Leases) of(partition string) *local {
 	p := l.partitions[partition]
 	if p == nil {
@@ -169,7 +167,7 @@ func (l *Leases) of(partition string) *local {
 	return p
 }
 
-// observe notes what was read just now and returns since when it has been the same.
+// observe records a read of the Lease and returns since when it has been unchanged.
 func (l *Leases) observe(partition string, seen observation) (since time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// What a Lease of ours carries.
+// Annotations and labels of the operator's Leases.
 const (
 	epochAnnotation     = "atlantide.io/epoch"
 	managedByLabel      = "app.kubernetes.io/managed-by"
@@ -67,8 +67,8 @@ func observationOf(l *v1.Lease, now time.Time, ttl time.Duration) observation {
 	return o
 }
 
-// taken is the Lease that an acquisition writes over what it has seen, nil for none
-// (LS-4). It never has an owner reference: the finalizer still works under it (LS-3).
+// taken returns the Lease that an acquisition writes; seen is nil if none exists (LS-4). It has no
+// owner reference, because the finalizer still needs it (LS-3).
 func (l *locker) taken(seen *v1.Lease, holder string, epoch int64, now time.Time) *v1.Lease {
 	next := &v1.Lease{ObjectMeta: metav1.ObjectMeta{Name: l.leaseName, Namespace: l.options.Namespace}}
 	if seen != nil {

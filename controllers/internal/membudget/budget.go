@@ -1,8 +1,8 @@
-// Package membudget owns how much memory the work of a process may take together: who may
-// begin, who waits, and in which order.
+// Package membudget limits the total memory of a process's work, and queues the work that does not
+// fit.
 //
-// A budget counts what its users say they will need; it measures nothing. It must never
-// know what the memory is for, a Stack or Kubernetes.
+// A budget counts its users' estimates and measures nothing. It must never know what the memory is
+// for, a Stack or Kubernetes.
 package membudget
 
 import (
@@ -14,60 +14,57 @@ import (
 	"time"
 )
 
-// ErrWaits is the error of memory that is not to be had yet.
+// ErrWaits means that the memory is not available yet.
 var ErrWaits = errors.New("there is not enough memory for it now")
 
-// TooLargeError is the error of what does not fit even alone.
+// TooLargeError means that a request exceeds the whole budget.
 type TooLargeError struct{ Need, Total int64 }
 
 func (e TooLargeError) Error() string {
 	return fmt.Sprintf("it needs at least %d MiB of memory, and there are %d", mebibytes(e.Need), e.Total>>20)
 }
 
-// mebibytes is rounded up.
+// mebibytes converts bytes to MiB, rounding up.
 func mebibytes(n int64) int64 { return (n + 1<<20 - 1) >> 20 }
 
-// keep is how long a place in the line, or what was granted to it, is kept for somebody who
-// is not there.
+// keep is how long a queued claim, granted or not, is kept until its owner asks again.
 const keep = time.Minute
 
-// Owner is who asks: one of those that share a namespace. It asks for one thing at a time.
+// Owner identifies a claimant. It has at most one claim pending.
 type Owner struct{ Namespace, Name string }
 
-// Budget is an amount of memory that is shared out. Those who wait are served namespace by
-// namespace in turn, within one in the order in which they came. While the one whose turn
-// it is does not fit, others that fit may pass it, but only as long as it would not fit
-// without them either: nobody waits for ever, and no memory lies idle for somebody who
-// waits for the end of a long run.
+// Budget is a shared amount of memory. Claims are served round-robin across namespaces and in order
+// within one. Smaller claims may overtake one that does not fit, but only while it would not fit
+// without them either. So no claim starves, and no memory is idle while a claim waits for a long run.
 type Budget struct {
 	total int64
 	cache Cache
 
 	mu      sync.Mutex
 	used    int64
-	passed  int64 // of used, what those have who were let past the one whose turn it is
-	turn    int64 // how often somebody's turn ended
+	passed  int64 // bytes held by claims that overtook the head of the queue
+	turn    int64 // incremented whenever the head of the queue is served
 	ring    []string
 	lines   map[string][]*place
 	places  map[Owner]*place
-	growing []*growth // in the order in which they came
+	growing []*growth // oldest first
 }
 
-// Cache is memory that is in use because it may be of use again, and that is given back
-// when somebody needs it. It is asked while the budget is held, and must not ask that.
+// Cache is memory that can be reclaimed on demand. Its methods are called with the budget locked, and
+// must not call the budget.
 type Cache interface {
 	Size() int64
-	// Evict gives back so many bytes, or all that there are.
+	// Evict frees the given number of bytes, or everything if it holds less.
 	Evict(bytes int64) (freed int64)
 }
 
-// place is one in the line.
+// place is a queued claim.
 type place struct {
 	owner   Owner
 	size    int64
 	granted *Reservation
 	ready   chan struct{} // closed when it is granted
-	absent  *time.Timer   // ends the place; nil while its owner waits
+	absent  *time.Timer   // expires the claim; nil while its owner is blocked in Claim
 }
 
 // growth is a reservation that waits to become larger.
@@ -77,12 +74,12 @@ type growth struct {
 	ready chan struct{}
 }
 
-// New is a budget of so many bytes, which the cache shares as long as nobody else needs them.
+// New returns a budget of total bytes. The cache may use whatever is not reserved.
 func New(total int64, cache Cache) *Budget {
 	return &Budget{total: total, cache: cache, lines: map[string][]*place{}, places: map[Owner]*place{}}
 }
 
-// Total is how many bytes there are.
+// Total returns the size of the budget in bytes.
 func (b *Budget) Total() int64 { return b.total }
 
 // Reserved is how many bytes are reserved.
@@ -92,7 +89,7 @@ func (b *Budget) Reserved() int64 {
 	return b.used
 }
 
-// Waiting is how many wait.
+// Waiting returns the number of claims and growths that wait.
 func (b *Budget) Waiting() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -103,9 +100,8 @@ func (b *Budget) Waiting() int {
 	return waiting
 }
 
-// Claim reserves memory, and waits for it in the line until ctx ends: then it is ErrWaits,
-// and the owner keeps its place for when it asks again, for a minute. What is larger than
-// the whole budget is a TooLargeError.
+// Claim reserves memory. If ctx ends first it returns ErrWaits, and the claim stays queued for a
+// minute so that the owner can ask again. A claim above the total is a TooLargeError.
 func (b *Budget) Claim(ctx context.Context, owner Owner, size int64) (*Reservation, error) {
 	if size > b.total {
 		b.Leave(owner)
@@ -129,8 +125,8 @@ func (b *Budget) Claim(ctx context.Context, owner Owner, size int64) (*Reservati
 	return nil, ErrWaits
 }
 
-// queue is the owner's place. One that was granted less than it needs by now is the next
-// of its namespace again.
+// queue returns the owner's queued claim, creating it if needed. One that was granted less than it
+// needs now goes back to the front of its namespace.
 func (b *Budget) queue(owner Owner, size int64) *place {
 	p := b.places[owner]
 	if p != nil {
@@ -158,7 +154,7 @@ func (b *Budget) queue(owner Owner, size int64) *place {
 	return next
 }
 
-// Leave gives up the owner's place, and what was granted to it meanwhile.
+// Leave withdraws the owner's queued claim, even if it was granted meanwhile.
 func (b *Budget) Leave(owner Owner) {
 	b.mu.Lock()
 	p := b.places[owner]
@@ -168,12 +164,12 @@ func (b *Budget) Leave(owner Owner) {
 	}
 }
 
-// expire ends a place that its owner did not come back to.
+// expire drops a claim whose owner did not ask again.
 func (b *Budget) expire(p *place) {
 	b.mu.Lock()
 	if b.places[p.owner] != p || p.absent == nil {
 		b.mu.Unlock()
-		return // it did
+		return // the owner came back
 	}
 	p.absent.Stop()
 	delete(b.places, p.owner)
@@ -186,7 +182,7 @@ func (b *Budget) expire(p *place) {
 	b.mu.Unlock()
 }
 
-// unqueue takes a place out of its line.
+// unqueue removes a claim from its namespace's queue.
 func (b *Budget) unqueue(p *place) {
 	namespace := p.owner.Namespace
 	line := slices.DeleteFunc(b.lines[namespace], func(other *place) bool { return other == p })
@@ -197,9 +193,8 @@ func (b *Budget) unqueue(p *place) {
 	}
 }
 
-// dispatch grants what can be granted: first to those who hold something and cannot go on
-// without more, then along the line. A growth that does not fit stops neither smaller ones
-// nor, other than somebody whose turn it is does, the line.
+// dispatch grants whatever fits: growths first, then queued claims. A growth that does not fit does
+// not block smaller growths, and claims may overtake it as they would the head of the queue.
 func (b *Budget) dispatch() {
 	b.growing = slices.DeleteFunc(b.growing, func(g *growth) bool {
 		if !b.fits(g.more) {
@@ -226,8 +221,8 @@ func (b *Budget) dispatch() {
 	}
 }
 
-// pass lets the first of these namespaces that fits past whoever waits for so many bytes
-// before them, unless that waits for those alone who passed it.
+// pass grants the first claim of these namespaces that fits, ahead of a waiter that needs awaited
+// bytes. It grants nothing if only earlier overtakers block that waiter.
 func (b *Budget) pass(awaited int64, namespaces []string) bool {
 	if b.used-b.passed+awaited <= b.total {
 		return false
@@ -241,7 +236,7 @@ func (b *Budget) pass(awaited int64, namespaces []string) bool {
 	return false
 }
 
-// fits reports whether there is room; what the cache has of it is taken back.
+// fits reports whether size bytes are free, and if so evicts from the cache to make room.
 func (b *Budget) fits(size int64) bool {
 	if b.used+size > b.total {
 		return false
@@ -250,22 +245,21 @@ func (b *Budget) fits(size int64) bool {
 	return true
 }
 
-// reclaim takes back what the cache has of the room for so many bytes.
+// reclaim evicts from the cache until size more bytes fit.
 func (b *Budget) reclaim(size int64) {
 	if over := b.used + size + b.cache.Size() - b.total; over > 0 {
 		b.cache.Evict(over)
 	}
 }
 
-// Reclaim takes back what the cache has that is reserved; who puts something into the cache
-// calls it afterwards.
+// Reclaim shrinks the cache to the unreserved memory. Call it after adding to the cache.
 func (b *Budget) Reclaim() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.reclaim(0)
 }
 
-// grant gives a place what it waits for; its namespace is the last of the ring then.
+// grant fulfils a claim and moves its namespace to the back of the ring.
 func (b *Budget) grant(p *place, passing bool) {
 	namespace := p.owner.Namespace
 	b.unqueue(p)
@@ -283,7 +277,7 @@ func (b *Budget) grant(p *place, passing bool) {
 	close(p.ready)
 }
 
-// take reserves more for somebody.
+// take adds bytes to a reservation; more may be negative.
 func (b *Budget) take(r *Reservation, more int64) {
 	r.size += more
 	b.used += more

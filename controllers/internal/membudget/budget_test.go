@@ -70,8 +70,7 @@ func TestTurnsOfNamespaces(t *testing.T) {
 	}
 }
 
-// Who does not fit is passed while somebody else holds what it needs, and by nobody once
-// only those hold it who passed.
+// A claim that does not fit may be overtaken, until only overtakers block it.
 func TestPassing(t *testing.T) {
 	b := New(10, &cache{})
 	long := claimed(t, b, at("a", 1), 6, true)
@@ -89,8 +88,7 @@ func TestPassing(t *testing.T) {
 	claimed(t, b, at("f", 1), 1, true)
 }
 
-// A growth that waits is passed as somebody whose turn it is: by what fits beside it, as
-// long as it waits for others than those who passed.
+// A waiting growth may be overtaken under the same rule as the head of the queue.
 func TestPassingAGrowth(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := New(100, &cache{})
@@ -119,7 +117,7 @@ func TestPassingAGrowth(t *testing.T) {
 	})
 }
 
-// A place is kept for a minute after its owner went, with what was granted meanwhile.
+// A queued claim, granted or not, expires a minute after its owner last asked.
 func TestPlacesEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := New(10, &cache{})
@@ -189,7 +187,7 @@ func (c *cache) Evict(bytes int64) int64 {
 	return freed
 }
 
-// The cache gives back what somebody needs, and only if that helps.
+// The cache is evicted only if that lets a claim fit.
 func TestCache(t *testing.T) {
 	c := &cache{6}
 	b := New(10, c)
@@ -212,9 +210,8 @@ func TestCache(t *testing.T) {
 	}
 }
 
-// Whatever is asked for and given back: never more is reserved than there is, what is
-// reserved is what is held, nobody is left waiting who could go, and once everybody is
-// done everybody was served.
+// For any sequence of claims and releases: the budget is never exceeded, the accounting is exact, no
+// claim waits needlessly, and all are served eventually.
 func TestBudgetLaws(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const total = 20

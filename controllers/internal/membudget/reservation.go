@@ -9,7 +9,7 @@ import (
 type Reservation struct {
 	budget *Budget
 	size   int64
-	passed int64 // the turn that it was let past; -1 = none
+	passed int64 // the turn in which it overtook the head of the queue; -1 = none
 	ended  bool
 }
 
@@ -20,9 +20,8 @@ func (r *Reservation) Size() int64 {
 	return r.size
 }
 
-// Grow makes the reservation as large as size, and waits for that until ctx ends; one that
-// is larger stays. Whoever holds something must not wait without an end: two may wait for
-// each other. An error leaves what is held.
+// Grow raises the reservation to at least size, waiting until ctx ends. ctx must be bounded, because
+// two growing reservations can deadlock. On error the reservation is unchanged.
 func (r *Reservation) Grow(ctx context.Context, size int64) error {
 	b := r.budget
 	if size > b.total {
@@ -46,16 +45,16 @@ func (r *Reservation) Grow(ctx context.Context, size int64) error {
 	i := slices.Index(b.growing, g)
 	if i >= 0 {
 		b.growing = slices.Delete(b.growing, i, i+1)
-		b.dispatch() // it may have been in the way
+		b.dispatch() // it may have blocked others
 	}
 	b.mu.Unlock()
 	if i < 0 {
-		return nil // it came at the last moment
+		return nil // granted just as ctx ended
 	}
 	return ErrWaits
 }
 
-// Shrink gives back what is more than size.
+// Shrink lowers the reservation to at most size.
 func (r *Reservation) Shrink(size int64) {
 	b := r.budget
 	b.mu.Lock()
@@ -66,7 +65,7 @@ func (r *Reservation) Shrink(size int64) {
 	b.mu.Unlock()
 }
 
-// Release gives everything back; more than once is as good as once.
+// Release frees the reservation. It is idempotent.
 func (r *Reservation) Release() {
 	b := r.budget
 	b.mu.Lock()

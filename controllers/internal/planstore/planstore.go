@@ -1,6 +1,5 @@
-// Package planstore stands between a reconciler and the plan records of the state
-// store: it makes the record of a plan, knows when one is recorded already, and checks
-// under the lock that what was planned is still what is recorded.
+// Package planstore builds plan records, detects when a plan is recorded already, and verifies under
+// the lock that the record is still the one that was planned.
 //
 // The records, their transitions and the tables belong to engine/state; it must never
 // know a reconcile, an approval or how a plan is shown.
@@ -15,8 +14,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Record makes the record of a plan (operator.md O-1): seen is what was current before
-// the head was read, by who planned.
+// Record builds the record of a plan (operator.md O-1). seen is the record that was current before the
+// head was read; by names the author.
 func Record(p *plan.Plan, from version.Vector, seen *state.PlanRecord, by string) (*state.PlanRecord, error) {
 	digest, err := p.ChangesetDigest()
 	if err != nil {
@@ -53,9 +52,8 @@ func summary(p *plan.Plan) state.PlanSummary {
 	}
 }
 
-// Covers reports whether the current record says already what record would: then
-// nothing has to be written. Having nothing to do is as well recorded by the plan of
-// this very head that was applied (operator.md O-7).
+// Covers reports whether the current record makes writing record unnecessary. An applied plan also
+// covers an empty plan of the same head (operator.md O-7).
 func Covers(current, record *state.PlanRecord) bool {
 	if current == nil {
 		return false

@@ -37,8 +37,8 @@ const (
 // View is a plan and, once it ran, what its run did.
 type View struct {
 	Digest string
-	Plan   *plan.Plan // nil: there is none, and a view that exists is to say so
-	// Waiting: people are asked to read the plan, so that changes to its view are watched for.
+	Plan   *plan.Plan // nil if there is no plan; an existing view then says so
+	// Waiting is set if the plan awaits review. Its view is then watched for changes.
 	Waiting     bool
 	Report      *apply.Report // nil before the run
 	Failed      string        // why the run failed; "" when it did not
@@ -54,8 +54,8 @@ type Publisher struct {
 	waiting map[client.ObjectKey]watched // by the first page
 }
 
-// ErrForeign is the cause of an error about a ConfigMap that has a view's name and is
-// not ours: only a person can make room for the view.
+// ErrForeign means that a ConfigMap has a view's name but was not created by the operator. A user has
+// to remove it.
 var ErrForeign = errors.New("not the operator's")
 
 // Enabled reports whether a Stack has its plans published.
@@ -103,8 +103,7 @@ func (p *Publisher) Publish(ctx context.Context, stack *v1alpha1.Stack, view Vie
 	return cmp.Or(p.prune(ctx, stack, versions), err)
 }
 
-// write brings one ConfigMap to what it should be. It returns its resourceVersion, also beside
-// ErrForeign.
+// write creates or updates one ConfigMap. It returns the resourceVersion, even with ErrForeign.
 func (p *Publisher) write(ctx context.Context, want page) (string, error) {
 	key := client.ObjectKey{Namespace: want.stack.Namespace, Name: want.name}
 	if want.shows != showsNoPlan && apierrors.IsNotFound(p.Client.Get(ctx, key, metadata())) {

@@ -102,7 +102,7 @@ func TestPublishWritesOnlyWhatDiffers(t *testing.T) {
 	}
 }
 
-// A node that was put off is shown as it stays, with what was planned and why it is not done.
+// A deferred node is shown as unchanged, with its planned action and the reason.
 func TestRunShowsWhatWasPutOff(t *testing.T) {
 	p := creates(1)
 	id := p.Changes[0].NodeID
@@ -218,8 +218,8 @@ func TestNameLaw(t *testing.T) {
 	})
 }
 
-// FuzzContents holds that a view shows every character of what others wrote, and that its
-// JSON says what was meant.
+// FuzzContents checks that a view escapes all invisible characters of untrusted text, and that its
+// JSON keeps the meaning.
 func FuzzContents(f *testing.F) {
 	f.Add("plain")
 	f.Add("\x1b[2J\r\nPlan: 0 to add\u202e\u2028\u009b\u200b\U000e0041 \\u202e")

@@ -13,7 +13,7 @@ import (
 type Failure struct {
 	Class model.Class
 	Node  string // the resource that failed, if it was one
-	// RetryAfter is how long a remote API asked to be left alone; 0 if it did not.
+	// RetryAfter is the delay that a remote API asked for; 0 if it did not.
 	RetryAfter time.Duration
 }
 

@@ -12,10 +12,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/fairqueue"
 )
 
-// When says at which occasion an object is reconciled again.
+// When selects the delay until an object is reconciled again.
 type When int
 
-// The occasions.
+// Values of When.
 const (
 	Never    When = iota // only an event wakes it
 	Interval             // after spec.interval
@@ -27,7 +27,7 @@ const (
 	Slot                 // when the runner wakes it with a run slot
 )
 
-// Delays that an object does not set.
+// Fixed and default delays.
 const (
 	PollDelay = 10 * time.Second
 	SoonDelay = 200 * time.Millisecond

@@ -51,8 +51,7 @@ func TestDelay(t *testing.T) {
 	}
 }
 
-// What goes on at once keeps its class; what is tried again by itself waits behind all that
-// somebody waits for.
+// An immediate requeue keeps its class; retries go behind user changes.
 func TestPriority(t *testing.T) {
 	for _, c := range []struct {
 		reason   string

@@ -24,9 +24,8 @@ const KubernetesName = "kubernetes"
 // readTimeout bounds one request for a Secret.
 const readTimeout = 15 * time.Second
 
-// reader reads the Secrets of one Stack's namespace as its service account, from the
-// API server and by name alone (SC-20). It is made for one run, to which a Secret looks the
-// same from the first read on.
+// reader reads Secrets in a Stack's namespace as its service account, uncached and by name only
+// (SC-20). It serves one run, and reads each Secret once so that the run sees consistent values.
 type reader struct {
 	namespace, account string
 	spec               *v1alpha1.StackSecrets
@@ -38,7 +37,7 @@ type reader struct {
 	seen map[string]*reading
 }
 
-// reading is a Secret as it was read, by who has the turn.
+// reading caches one Secret. One goroutine at a time fetches it.
 type reading struct {
 	turn   chan struct{}
 	values map[string]secrets.Text // nil = not read yet
@@ -52,7 +51,7 @@ func newReader(config *rest.Config, own corev1.ServiceAccountsGetter, stack *v1a
 	}
 	k.client = sync.OnceValues(func() (*corev1.CoreV1Client, error) {
 		as := rest.CopyConfig(config)
-		// The groups of a service account follow from its name; none is asked for.
+		// The API server derives a service account's groups from its name.
 		as.Impersonate = rest.ImpersonationConfig{UserName: "system:serviceaccount:" + k.namespace + ":" + k.account}
 		return corev1.NewForConfig(as)
 	})
@@ -62,7 +61,7 @@ func newReader(config *rest.Config, own corev1.ServiceAccountsGetter, stack *v1a
 // Name is KubernetesName.
 func (k *reader) Name() string { return KubernetesName }
 
-// Resolve reads the key that a name stands for, as it is.
+// Resolve returns the unmodified value of the key that a name refers to.
 func (k *reader) Resolve(ctx context.Context, name string) (secrets.Text, error) {
 	k.asked.Store(true)
 	at, err := placeOf(k.spec, name)
@@ -83,8 +82,8 @@ func (k *reader) Resolve(ctx context.Context, name string) (secrets.Text, error)
 	return value, nil
 }
 
-// usable refuses a value that no resource can take. What mends it is the Secret, of whose
-// changes nothing tells, so that it is looked at again.
+// usable rejects a value that no resource can accept. The error is transient, because Secrets are not
+// watched and a fix is only seen by a retry.
 func (k *reader) usable(at place, value string) error {
 	switch {
 	case len(value) > secrets.MaxValue:
@@ -97,7 +96,7 @@ func (k *reader) usable(at place, value string) error {
 	return nil
 }
 
-// read is what a Secret holds. What failed is asked for again by the next who needs it.
+// read returns the data of a Secret. Failures are not cached.
 func (k *reader) read(ctx context.Context, at place) (map[string]secrets.Text, error) {
 	r := k.reading(at.secret)
 	select {
@@ -126,8 +125,8 @@ func (k *reader) read(ctx context.Context, at place) (map[string]secrets.Text, e
 	return r.values, nil
 }
 
-// unlogged is a context for requests about Secrets. The client logs what it sends and
-// receives, at a high enough level, to the logger of its context.
+// unlogged returns a context without a logger for requests about Secrets. At high verbosity the client
+// would log their bodies.
 func unlogged(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(logr.NewContext(ctx, logr.Discard()), readTimeout)
 }
@@ -143,8 +142,8 @@ func (k *reader) reading(secret string) *reading {
 	return r
 }
 
-// unreadable says what stands in the way and who mends it. Nothing in the Stack does, so
-// all of it is tried again.
+// unreadable explains a failed read and who can fix it. The fix is outside the Stack, so the error is
+// always retried.
 func (k *reader) unreadable(ctx context.Context, at place, err error) error {
 	switch {
 	case apierrors.IsNotFound(err):
@@ -170,8 +169,8 @@ func (k *reader) accountMissing(ctx context.Context) bool {
 	return apierrors.IsNotFound(err)
 }
 
-// refusesActing reports whether it is the acting as an account that was refused, and not
-// what the account does. Releases of the API server differ in the resource that they name.
+// refusesActing reports whether the impersonation itself was forbidden, rather than the impersonated
+// request. API server versions name different resources in that error.
 func refusesActing(err error) bool {
 	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), `" cannot impersonate`)
 }

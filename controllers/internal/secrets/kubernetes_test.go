@@ -13,8 +13,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// SC-20, N-37: values are read as they are, by the tenant's account, with the operator's own
-// rights of no use; everything else says who may not read what, and what to do.
+// SC-20, N-37: values are read unmodified as the tenant's account, never with the operator's rights.
+// Errors name the missing permission and the fix.
 func TestResolve(t *testing.T) {
 	w := newTown(t, impersonate)
 	w.put(w.tenant, "app", map[string][]byte{"token": []byte(" sentinel\n"), "binary": {0xff, 0xfe}, "empty": {}, "long": []byte(strings.Repeat("x", 65537))})
@@ -100,7 +100,7 @@ func TestOneRunSeesOneSecret(t *testing.T) {
 	resolve(w.open(s, stack), password, "two")
 }
 
-// An operator that may impersonate nobody, or nobody there, says that this is what it lacks.
+// A missing right to impersonate is reported as such.
 func TestNoImpersonation(t *testing.T) {
 	w := newTown(t)
 	w.put(w.tenant, "app", map[string][]byte{"token": []byte("sentinel")})

@@ -9,12 +9,12 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
-// place is a key of a Secret of the Stack's namespace. There is no form for another one.
+// place is a key of a Secret in the Stack's namespace. Other namespaces cannot be expressed.
 type place struct{ secret, key string }
 
-// placeOf is what a handle's name stands for: an entry of spec.secrets.refs, "secret/key",
-// or a key of spec.secrets.defaultSecret (SC-19). What the API server checks at admission
-// is checked again, because what is stored may be older than the schema.
+// placeOf resolves a handle's name: an entry of spec.secrets.refs, "secret/key", or a key of
+// spec.secrets.defaultSecret (SC-19). It repeats the admission checks, because a stored object may be
+// older than the schema.
 func placeOf(spec *v1alpha1.StackSecrets, name string) (place, error) {
 	if spec == nil {
 		spec = &v1alpha1.StackSecrets{}

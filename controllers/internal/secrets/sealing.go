@@ -28,14 +28,14 @@ const (
 	previousPrefix = "key-"
 )
 
-// maxKeys bounds how many keys are read with; every comparison of a digest tries each.
+// maxKeys bounds the keyring, because every digest comparison tries each key.
 const maxKeys = 64
 
-// ErrSealingKey is in the chain of an error about the operator's keys that only a person
-// can mend; an operator that gets it is not ready.
+// ErrSealingKey is wrapped by errors about the sealing keys that need an administrator. They make the
+// operator unready.
 var ErrSealingKey = errors.New("the sealing key is not usable")
 
-// sealing is the operator's keys: one Secret of its own namespace (SC-22).
+// sealing manages the operator's sealing keys, which are in one Secret of its namespace (SC-22).
 type sealing struct {
 	secrets         typedcorev1.SecretInterface
 	namespace, name string
@@ -46,8 +46,8 @@ type sealing struct {
 	known *secrets.Keyring // as last read and compared with the record; nil = not yet
 }
 
-// keys are those that were read before, while the current one of them is the recorded one:
-// whoever seals with another records it first. Else they are read.
+// keys returns the cached keyring if its current key is still the recorded one, and reloads it
+// otherwise. That suffices because a new key is recorded before it is used.
 func (s *sealing) keys(ctx context.Context) (*secrets.Keyring, error) {
 	s.mu.Lock()
 	known := s.known
@@ -62,10 +62,9 @@ func (s *sealing) keys(ctx context.Context) (*secrets.Keyring, error) {
 	return s.load(ctx)
 }
 
-// load reads the keys as they are now, so that a rotation needs no restart. A first key is
-// made where nothing was ever recorded with one. Keys that the recorded one is not among
-// are refused: with them everything sealed would be lost and every secret would read as
-// rotated (N-38).
+// load reads the keys, so that a rotation needs no restart. It generates a first key if none was ever
+// used. It rejects a keyring that lacks the recorded key: sealed values would be unreadable and every
+// secret would look rotated (N-38).
 func (s *sealing) load(ctx context.Context) (*secrets.Keyring, error) {
 	ctx, cancel := unlogged(ctx)
 	defer cancel()
@@ -89,7 +88,7 @@ func (s *sealing) load(ctx context.Context) (*secrets.Keyring, error) {
 	return ring, nil
 }
 
-// make creates the Secret with a first key. Of several operators one succeeds.
+// make creates the Secret with a first key. If replicas race, one wins.
 func (s *sealing) make(ctx context.Context) (*corev1.Secret, error) {
 	recorded, err := s.records.SealingKey(ctx)
 	if err != nil {
@@ -121,7 +120,7 @@ func (s *sealing) make(ctx context.Context) (*corev1.Secret, error) {
 	return created, err
 }
 
-// ring is the keys of the Secret.
+// ring parses the Secret into a keyring.
 func (s *sealing) ring(secret *corev1.Secret) (*secrets.Keyring, error) {
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(secret.Data)), func(name string) bool { return !strings.HasPrefix(name, previousPrefix) })
 	if len(names) >= maxKeys {
@@ -143,7 +142,7 @@ func (s *sealing) ring(secret *corev1.Secret) (*secrets.Keyring, error) {
 
 // confirm compares the keys with the recorded one, and records the current one.
 func (s *sealing) confirm(ctx context.Context, ids []string) error {
-	const tries = 5 // others may be at it
+	const tries = 5 // other replicas may race with this one
 	for range tries {
 		recorded, err := s.records.SealingKey(ctx)
 		if err != nil {
@@ -166,7 +165,7 @@ func (s *sealing) confirm(ctx context.Context, ids []string) error {
 	return passing("which key is sealed with is changed by others all the time; it is tried again")
 }
 
-// unreadable is err of the API server, or of the store as it is.
+// unreadable wraps an error of the API server. An error of the store is returned unchanged.
 func (s *sealing) unreadable(err error) error {
 	if _, typed := errors.AsType[*model.Error](err); typed {
 		return err
@@ -178,7 +177,7 @@ func (s *sealing) unreadable(err error) error {
 	return passing("cannot read Secret %s/%s with the sealing key: %w", s.namespace, s.name, err)
 }
 
-// errorf is an error that an administrator mends. It passes by itself then.
+// errorf returns an error that an administrator has to fix. The operator then recovers by itself.
 func (s *sealing) errorf(format string, args ...any) error {
 	what := fmt.Errorf(format, args...) //nolint:err113 // it becomes the message of the error below
 	e := passing("Secret %s/%s with the sealing key %s", s.namespace, s.name, what)

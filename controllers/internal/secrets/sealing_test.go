@@ -44,8 +44,8 @@ func TestSealingKeyIsMade(t *testing.T) {
 	}
 }
 
-// SC-22, N-38: what must not be gone on with: each says what an administrator has to do,
-// and nothing is made or recorded.
+// SC-22, N-38: unusable keys are rejected with advice for the administrator, and nothing is created or
+// recorded.
 func TestSealingKeyRefused(t *testing.T) {
 	many := map[string][]byte{"key": rawKey("a")}
 	for range maxKeys {
@@ -92,9 +92,8 @@ func TestSealingKeyRefused(t *testing.T) {
 	}
 }
 
-// N-38: a rotation reads what was sealed before and writes with the new key, in every
-// operator, from the moment on that one has recorded it; a value opens only where it was
-// sealed.
+// N-38: once a rotation is recorded, every replica seals with the new key and still reads the old. A
+// value can be unsealed only where it was sealed.
 func TestSealingKeyRotation(t *testing.T) {
 	w := newTown(t)
 	w.put(w.operator, DefaultSealingKey, map[string][]byte{"key": rawKey("a")})

@@ -39,14 +39,14 @@ type Options struct {
 	Rand       io.Reader         // of a key that is made; nil = crypto/rand
 }
 
-// Sessions begins the secrets of reconciles. It is safe for concurrent use.
+// Sessions opens a Session for each reconcile. It is safe for concurrent use.
 type Sessions struct {
 	config  *rest.Config
 	own     corev1.ServiceAccountsGetter
 	sealing *sealing
 }
 
-// New checks nothing: the API server may be away.
+// New returns Sessions without contacting the API server, which may be unavailable.
 func New(o Options) (*Sessions, error) {
 	if o.SealingKey == "" {
 		o.SealingKey = DefaultSealingKey
@@ -66,9 +66,8 @@ func New(o Options) (*Sessions, error) {
 	}}, nil
 }
 
-// Check reads the operator's keys and reports whether they are usable; ErrSealingKey is in
-// the error's chain if only a person can mend that. A key that is to be sealed with from
-// now on is found by a Check.
+// Check reloads and validates the sealing keys, which is how a rotation takes effect. The error wraps
+// ErrSealingKey if it needs an administrator.
 func (s *Sessions) Check(ctx context.Context) error {
 	_, err := s.sealing.load(ctx)
 	return err
@@ -80,8 +79,8 @@ type Session struct {
 	provider *reader
 }
 
-// Open begins a session. The keys are seen to here, so that what a run made never fails to be
-// recorded for want of them; Secrets of the Stack are read when they are asked for.
+// Open starts a session. It loads the sealing keys now, so that a run cannot later fail to record a
+// resource for lack of them. The Stack's Secrets are read on demand.
 func (s *Sessions) Open(ctx context.Context, stack *v1alpha1.Stack, partition string) (*Session, error) {
 	if p := providerOf(stack); p != v1alpha1.SecretsKubernetes {
 		return nil, userErrorf("spec.secrets.provider is '%s'; only %s is known here", p, v1alpha1.SecretsKubernetes)
@@ -111,8 +110,8 @@ func providerOf(stack *v1alpha1.Stack) v1alpha1.SecretsProvider {
 	return stack.Spec.Secrets.Provider
 }
 
-// refused is a provider of the command line, which would give every tenant what is the
-// operator's own (SC-21).
+// refused stands in for a command-line secret provider, which would expose the operator's own
+// environment or files to tenants (SC-21).
 type refused string
 
 func (r refused) Name() string { return string(r) }
@@ -126,7 +125,7 @@ func userErrorf(format string, args ...any) *model.Error {
 	return model.Errorf(model.SecretsError, model.ClassUser, format, args...)
 }
 
-// passing is an error that something outside of the Stack mends.
+// passing returns a transient error, for a cause outside the Stack.
 func passing(format string, args ...any) *model.Error {
 	return model.Errorf(model.SecretsError, model.ClassTransient, format, args...)
 }

@@ -96,7 +96,7 @@ func build(files map[string]string, entrypoint, where string, limit int) (*Tree,
 	return &Tree{Files: files, Entrypoint: entrypoint, Digest: digest(files, entrypoint)}, nil
 }
 
-// digest hashes length-prefixed texts, so that no two folders share their bytes.
+// digest hashes the files and the entrypoint. Length prefixes make the encoding unambiguous.
 func digest(files map[string]string, entrypoint string) string {
 	h := sha256.New()
 	put := func(text string) {
