@@ -31,7 +31,7 @@ func TestAdvice(t *testing.T) {
 	}
 }
 
-// The way out that a guarded deletion is told works.
+// The advice that a guarded deletion gives works.
 func TestGuardedDeletion(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)

@@ -12,9 +12,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// approval is what is known of a Stack's approval annotation when a plan was made. Its
-// methods are the rules of approvals (operator.md O-3, 1.13): one counts once, only by
-// its full digest, and not for a plan that was superseded since it was given.
+// approval is the state of a Stack's approval annotation at plan time. Its methods implement the
+// approval rules (operator.md O-3, 1.13): an approval is single-use, must name the full digest, and is
+// void once its plan is superseded.
 type approval struct {
 	given   string // the annotation, as approvalToken gives it; "" without one
 	handled string // its echo in status
@@ -32,16 +32,15 @@ const (
 	verdictFree verdict = iota
 	// verdictApproved: the approval names this plan.
 	verdictApproved
-	// verdictWaiting: there is no approval that was not looked at before.
+	// verdictWaiting: there is no new approval.
 	verdictWaiting
-	// verdictMismatch: a new approval can approve nothing any more: it is no digest, or
-	// its plan was superseded by this one.
+	// verdictMismatch: a new approval is malformed, or its plan was superseded by this one.
 	verdictMismatch
-	// verdictEarly: the approval names a plan that is not there yet and waits for it.
+	// verdictEarly: the approval names a plan that does not exist yet.
 	verdictEarly
-	// verdictSpent: the approval names this plan, but was used, or was void, before.
+	// verdictSpent: the approval names this plan, but was already used or voided.
 	verdictSpent
-	// verdictContinued: this is what is left of an approved plan whose run was handed over.
+	// verdictContinued: the plan is the remainder of an approved run that was handed over.
 	verdictContinued
 )
 
@@ -71,12 +70,11 @@ func (a approval) judge(needed bool, digest string) verdict {
 	}
 }
 
-// earlyLifetime is how long an approval waits for a plan that did not come up yet.
+// earlyLifetime is how long an approval waits for its plan to appear.
 const earlyLifetime = 7 * 24 * time.Hour
 
-// handledBy is the echo of the approval in status once the plan of a digest is the
-// current one, whether or not it has anything to do: an approval with an echo approves
-// nothing until it was taken off once.
+// handledBy returns status.lastHandledApproval for when the plan with this digest, even an empty one,
+// is current. A handled approval approves nothing until the annotation is removed and set again.
 func (a approval) handledBy(digest string) string {
 	switch {
 	case a.given == "":
@@ -88,8 +86,8 @@ func (a approval) handledBy(digest string) string {
 	}
 }
 
-// superseded is the digest of the approved plan that the plan of another digest took
-// the place of, "" if there is none. A plan whose run started was used, not superseded.
+// superseded returns the digest of the approved plan that the plan with this digest replaced, or "". A
+// plan whose run started was used, not superseded.
 func (a approval) superseded(digest string) string {
 	if a.given != "" && a.given == a.pending && a.given != digest && !a.used {
 		return a.given
@@ -101,8 +99,8 @@ func (a approval) expired() bool {
 	return a.early != nil && a.early.Digest == a.given && a.now.Sub(a.early.Since.Time) >= earlyLifetime
 }
 
-// waitsBeside is the approval as it waits while the plan of another digest is the
-// current one, nil when it does not.
+// waitsBeside returns status.earlyApproval if the approval waits for a plan other than the current
+// one, or nil.
 func (a approval) waitsBeside(digest string) *v1alpha1.EarlyApproval {
 	switch {
 	case a.given == "" || a.given == digest || a.handledBy(digest) != "":
@@ -149,8 +147,8 @@ var digestPattern = regexp.MustCompile(`^` + digestPrefix + `[0-9a-f]{64}$`)
 
 func isDigest(text string) bool { return digestPattern.MatchString(text) }
 
-// approvalToken is the approval annotation in a form that may stand in status: a digest
-// as it is, whatever else somebody wrote as a hash, which equals no digest.
+// approvalToken returns the approval annotation in a form that is safe for status: a digest unchanged,
+// and anything else as a hash that matches no digest.
 func approvalToken(annotation string) string {
 	if annotation == "" || isDigest(annotation) {
 		return annotation
@@ -163,8 +161,8 @@ func hashOf(text string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// approvalNeeded says whether a plan that has something to do waits for a person.
-// Destroying a deleted Stack under Destructive needs none: the deletion is the request.
+// approvalNeeded reports whether a plan with changes needs an approval. Under Destructive, destroying
+// a deleted Stack needs none, because the deletion expresses the intent.
 func approvalNeeded(required v1alpha1.ApprovalRequirement, destructive, deletion bool) bool {
 	switch required {
 	case v1alpha1.ApprovalNever:

@@ -184,7 +184,7 @@ func TestApprovalNeeded(t *testing.T) {
 	}
 }
 
-// That an approved plan was superseded is told as long as the plan in its place waits.
+// A superseded approval is reported for as long as the replacement plan waits.
 func TestStillTold(t *testing.T) {
 	status := func(reason, handled string) *v1alpha1.StackStatus {
 		s := nextStatus(v1alpha1.StackStatus{Plan: &v1alpha1.StackPlan{Digest: digestB, Decision: v1alpha1.PlanPending}}, &v1alpha1.Stack{},

@@ -134,7 +134,7 @@ func TestApprovalRequirements(t *testing.T) {
 	if s.Status.Plan.Decision != v1alpha1.PlanSuperseded {
 		t.Errorf("plan %+v", s.Status.Plan)
 	}
-	// Nor is it to be read as pending; what the last run did still is.
+	// The view no longer shows it as pending, but keeps the last run.
 	view := l.view(s)
 	if strings.Contains(view[planview.KeyText], "~ update") || strings.Contains(view[planview.KeyText], s.Status.Plan.Digest) || strings.Contains(view[planview.KeyPayload], s.Status.Plan.Digest) {
 		t.Errorf("plan.txt:\n%s", view[planview.KeyText])

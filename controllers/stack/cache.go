@@ -12,20 +12,19 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/version"
 )
 
-// reconcileCache remembers, per Stack, what its last conclusive reconcile saw, so that an
-// unchanged Stack costs nothing, and what was told about it, so that nothing is told
-// twice. Losing it costs one compile and one query, or one plan; nothing is ever right
-// because of it (O-14).
+// reconcileCache holds, per Stack, the inputs of the last conclusive reconcile, for the fast path, and
+// the Events that were emitted, to avoid repeats. Losing it costs one compile and one query, or one
+// plan. Correctness never depends on it (O-14).
 type reconcileCache struct {
 	seen    observation.Cache[fingerprint]
 	events  notice.Ledger
-	visited observation.Cache[struct{}] // was looked at by this process
-	// purged is what was answered of the last request to purge. Its echo in status may not
-	// be written yet, or a part of the request may have to be tried again.
+	visited observation.Cache[struct{}] // reconciled before by this process
+	// purged tracks the last purge request, whose echo may not be written yet or parts of which may
+	// need a retry.
 	purged observation.Cache[purgeProgress]
 }
 
-// purgeProgress are the parts of a request to purge that were answered.
+// purgeProgress records which parts of a purge request were answered.
 type purgeProgress struct {
 	request string
 	parts   [maxPurged]bool
@@ -38,19 +37,19 @@ type fingerprint struct {
 	version.Vector
 	approval  string // the annotation, as a token
 	concluded conclusion
-	status    [sha256.Size]byte // what was written; anything else is to be mended
+	status    [sha256.Size]byte // hash of the status as written, to detect other writers
 }
 
 // statusHash identifies a status.
 func statusHash(status *v1alpha1.StackStatus) [sha256.Size]byte {
 	text, err := json.Marshal(status)
 	if err != nil {
-		return [sha256.Size]byte{} // of a struct of plain values there is none
+		return [sha256.Size]byte{} // unreachable: the struct always marshals
 	}
 	return sha256.Sum256(text)
 }
 
-// conclusion says how much of a reconcile an unchanged fingerprint replaces.
+// conclusion is how a reconcile ended. It determines what the fast path has to check.
 type conclusion int
 
 const (
@@ -58,22 +57,21 @@ const (
 	concludedSteady conclusion = iota + 1
 	// concludedWaiting: a plan waits for its approval.
 	concludedWaiting
-	// concludedStalled: an error that only a change mends.
+	// concludedStalled: an error that persists until an input changes.
 	concludedStalled
-	// concludedUnread: an error that only a change of the source or the spec mends,
-	// found before state was looked at.
+	// concludedUnread: an error in the source or the spec, found before state was read.
 	concludedUnread
-	// concludedSuspended: nothing was looked at.
+	// concludedSuspended: the Stack is suspended, so nothing was read.
 	concludedSuspended
 )
 
 // readsState reports whether the outcome depends on the state's serial.
 func (c conclusion) readsState() bool { return c != concludedUnread }
 
-// stalled reports whether a request to reconcile means more than an echo.
+// stalled reports whether the Stack is stalled. A reconcile request then bypasses the fast path.
 func (c conclusion) stalled() bool { return c == concludedStalled || c == concludedUnread }
 
-// drop ends the memory of a Stack that is gone.
+// drop removes the entries of a deleted Stack.
 func (m *reconcileCache) drop(key types.NamespacedName) {
 	m.seen.Forget(key)
 	m.events.Forget(key)
@@ -87,7 +85,7 @@ func (m *reconcileCache) answered(key types.NamespacedName, request string, part
 	return last.request == request && last.parts[part]
 }
 
-// answer keeps that a part of a request to purge was answered; only the last request counts.
+// answer records that a part of a purge request was answered. Only the latest request is kept.
 func (m *reconcileCache) answer(key types.NamespacedName, request string, part int, refused bool) {
 	last, _ := m.purged.Get(key)
 	if last.request != request {
@@ -98,7 +96,7 @@ func (m *reconcileCache) answer(key types.NamespacedName, request string, part i
 	m.purged.Put(key, last)
 }
 
-// firstVisit reports whether a Stack is looked at for the first time.
+// firstVisit reports whether this process reconciles a Stack for the first time.
 func (m *reconcileCache) firstVisit(key types.NamespacedName) bool {
 	_, met := m.visited.Get(key)
 	m.visited.Put(key, struct{}{})

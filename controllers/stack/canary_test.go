@@ -124,8 +124,8 @@ func (j *journal) String() string {
 	return j.text.String()
 }
 
-// N-39, SC-17: after runs that made, failed, were undone, rotated and deleted, no secret is
-// found in anything that the operator wrote, said or shows.
+// N-39, SC-17: after creates, failures, rollbacks, rotations and deletes, no output of the operator
+// contains a secret.
 func TestCanary(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)

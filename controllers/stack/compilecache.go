@@ -12,20 +12,19 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 )
 
-// compiled is what a configuration came to: a compilation, or an error that it comes to
-// every time.
+// compiled is the result of compiling a configuration: a compilation or a deterministic error.
 type compiled struct {
-	revision    string // key the source
+	revision    string // of the source
 	key         compileKey
 	compilation *ir.Compilation
 	err         error
 }
 
-// compileKey identifies all that an evaluation depends on.
+// compileKey identifies all inputs of an evaluation.
 type compileKey [sha256.Size]byte
 
-// newCompileKey hashes length-prefixed texts and the limits, so that no two evaluations
-// share their bytes.
+// newCompileKey hashes the inputs and limits of an evaluation. Length prefixes make the encoding
+// unambiguous.
 func newCompileKey(uid types.UID, revision string, inputs []byte, tags map[string]string, limits ...int64) compileKey {
 	var bytes []byte
 	for _, part := range []string{string(uid), revision, string(inputs), fmt.Sprintf("%q", tags)} { // fmt sorts the keys
@@ -37,15 +36,14 @@ func newCompileKey(uid types.UID, revision string, inputs []byte, tags map[strin
 	return sha256.Sum256(bytes)
 }
 
-// compileCacheBytes is how many bytes compilations may take between reconciles.
+// compileCacheBytes is the capacity of the compile cache.
 const compileCacheBytes = 64 << 20
 
-// compileCache keeps what the configurations of Stacks came to that will be looked at again
-// before they change: while a Stack is retried, waits, or is wrong, it is not evaluated
-// again. The language is pure, so nothing is lost by forgetting but time.
+// compileCache holds compile results, so that a Stack that is retried, waiting or invalid is not
+// evaluated again. The language is pure, so an eviction only costs time.
 //
-// When there is no room, the namespace that takes most gives up what it has not used for
-// longest: no tenant forgets for another one.
+// When it is full, the namespace that uses most loses its least recently used entry, so one tenant
+// cannot flush the others.
 type compileCache struct {
 	limit int64
 
@@ -55,7 +53,7 @@ type compileCache struct {
 	namespaces map[string]*namespaceLRU
 }
 
-// namespaceLRU is what a namespace has, of *compileCacheEntry, the longest unused first.
+// namespaceLRU lists a namespace's *compileCacheEntry values, least recently used first.
 type namespaceLRU struct {
 	list.List
 	size int64
@@ -71,7 +69,7 @@ func newCompileCache(most int64) *compileCache {
 	return &compileCache{limit: most, entries: map[types.NamespacedName]*list.Element{}, namespaces: map[string]*namespaceLRU{}}
 }
 
-// get is what an evaluation came to before; nil = not known.
+// get returns the cached result for a key, or nil.
 func (c *compileCache) get(stack types.NamespacedName, of compileKey) *compiled {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -84,8 +82,7 @@ func (c *compileCache) get(stack types.NamespacedName, of compileKey) *compiled 
 	return &known
 }
 
-// put remembers what a Stack's configuration came to, in the place of what it came to
-// before.
+// put replaces the cached result of a Stack.
 func (c *compileCache) put(stack types.NamespacedName, what *compiled) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -116,14 +113,14 @@ func (c *compileCache) drop(stack types.NamespacedName) {
 	}
 }
 
-// Size is how many bytes are taken.
+// Size implements membudget.Cache.
 func (c *compileCache) Size() int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.size
 }
 
-// Evict gives up so many bytes, or all that there are, and returns how many.
+// Evict implements membudget.Cache.
 func (c *compileCache) Evict(bytes int64) (freed int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -132,7 +129,7 @@ func (c *compileCache) Evict(bytes int64) (freed int64) {
 	return before - c.size
 }
 
-// evict forgets until no more than so many bytes are taken.
+// evict removes entries until the cache is within the given size.
 func (c *compileCache) evict(most int64) {
 	for c.size > max(most, 0) {
 		var largest *namespaceLRU
@@ -157,7 +154,7 @@ func (c *compileCache) remove(e *list.Element) {
 	}
 }
 
-// entryWeight is what is kept of a Stack beside its compilation, in bytes.
+// entryWeight is the overhead of one entry, in bytes.
 const entryWeight = 512
 
 // weightOf estimates the bytes that a compilation keeps in memory.

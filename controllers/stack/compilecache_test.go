@@ -54,8 +54,8 @@ func TestRetriesCompileOnce(t *testing.T) {
 	l.eventually(func(g gomega.Gomega) { g.Expect(o.reconciler.compilations.Size()).To(gomega.BeZero()) })
 }
 
-// What ran out of steps runs out of them again: it is not evaluated until it changes, also
-// not on request, which is answered.
+// A config that ran out of steps is not evaluated again until it changes. A reconcile request is only
+// echoed.
 func TestExhaustedIsNotEvaluatedAgain(t *testing.T) {
 	l := newLand(t)
 	o := l.operate()
@@ -84,7 +84,7 @@ func (l *land) echoed(s *v1alpha1.Stack, token string) {
 	l.eventually(func(g gomega.Gomega) { g.Expect(l.read(s).Status.LastHandledReconcileAt).To(gomega.Equal(token)) })
 }
 
-// An evaluation is another one as soon as anything differs that it depends on.
+// The compile key changes with every input.
 func TestEvaluatedFrom(t *testing.T) {
 	of := map[compileKey]string{}
 	for _, c := range []struct {
@@ -117,7 +117,7 @@ func failedWith(id byte, bytes int) *compiled {
 	return &compiled{key: compileKey{id}, err: errors.New(strings.Repeat("x", bytes))}
 }
 
-// Whoever takes most gives up first, and of that what was unused for longest.
+// The largest namespace loses its least recently used entry first.
 func TestRoomForCompilations(t *testing.T) {
 	c := newCompileCache(10_000)
 	c.put(stackName("small", "s"), failedWith(1, 100))
@@ -154,8 +154,7 @@ func TestRoomForCompilations(t *testing.T) {
 	}
 }
 
-// However compilations come and go, what is counted is what is kept, and never more than
-// there is room for.
+// The cache's accounting is exact and stays within the limit.
 func TestCompilationsLaw(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const most = 8000
@@ -207,8 +206,8 @@ func TestWeightOf(t *testing.T) {
 	}
 }
 
-// What the first, small share of the memory does not hold is evaluated with more, and the
-// next configuration begins small again.
+// An evaluation that exceeds the initial memory limit is retried with more. A new source starts small
+// again.
 func TestEvaluatedWithMoreMemory(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)

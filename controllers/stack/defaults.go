@@ -8,8 +8,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// What a Stack does not set. The limits of the schema are kept here as well, because what
-// is stored may be older than it.
+// Defaults of spec fields. The schema's limits are applied again here, because a stored object may be
+// older than the schema.
 const (
 	defaultTimeout     = time.Hour
 	defaultParallelism = 10
@@ -23,7 +23,7 @@ func failureMode(stack *v1alpha1.Stack) v1alpha1.FailureMode {
 	return v1alpha1.FailureRollback
 }
 
-// onFailure is the failure mode as a plan says it.
+// onFailure converts the failure mode to the engine's form.
 func onFailure(stack *v1alpha1.Stack) string {
 	if failureMode(stack) == v1alpha1.FailureHalt {
 		return plan.OnFailureHalt
@@ -45,8 +45,8 @@ func parallelism(spec *v1alpha1.StackSpec) int {
 	return int(min(max(*spec.Parallelism, 1), maxParallelism))
 }
 
-// secretsAge is how old what a plan saw of secrets may get: an interval, less what jitter
-// may take off it, so that the look after one interval plans again.
+// secretsAge is how long the secrets that a plan read count as fresh. It is the interval less a margin
+// for jitter, so that every periodic reconcile reads them again.
 func secretsAge(spec *v1alpha1.StackSpec) time.Duration {
 	interval := scheduleOf(spec).Delay(retry.Interval, 0)
 	return interval - interval/5

@@ -14,7 +14,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// What a Stack says of its runs, what it does not say, and what is older than the schema.
+// Explicit values, defaults, and values that are older than the schema.
 func TestChoices(t *testing.T) {
 	for _, c := range []struct {
 		reason      string
@@ -75,7 +75,7 @@ func (a asked) Refresh(ctx context.Context, r engine.RefreshRequest) (*apply.Dri
 	return a.Engine.Refresh(ctx, r)
 }
 
-// What a Stack chooses reaches its runs, with secrets and what records them.
+// A Stack's settings, secrets and store reach the engine.
 func TestChoicesReachTheEngine(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)

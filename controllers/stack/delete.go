@@ -20,9 +20,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// delete lets a deleted Stack go: at once where nothing is recorded, after one
-// announcement under Orphan, after its resources under Destroy. It needs neither the
-// source nor the inputs.
+// delete finalizes a deleted Stack: at once if its state is empty, after an Event under Orphan, and
+// after destroying its resources under Destroy. It needs neither the source nor the inputs.
 func (r *Reconciler) delete(ctx context.Context, sc *scope) outcome {
 	if !controllerutil.ContainsFinalizer(sc.stack, v1alpha1.Finalizer) {
 		return outcome{label: labelGone, keepConditions: true}
@@ -50,7 +49,7 @@ func (r *Reconciler) delete(ctx context.Context, sc *scope) outcome {
 	case len(snapshot.Rows)+len(snapshot.Pending) == 0:
 		return r.finalize(ctx, sc, snapshot.Serial, state.EndedDestroyed, nil)
 	case deletionPolicy(sc.stack) == v1alpha1.DeletionOrphan, sc.orphanRequested(),
-		sc.bound.Ended != "": // let go already, under Orphan, by a reconcile that ended half-way
+		sc.bound.Ended != "": // already orphaned by an interrupted reconcile
 		return r.orphan(ctx, sc, snapshot)
 	case sc.stack.Spec.Suspend:
 		return blocked(v1alpha1.ReasonDeletionSuspended, fmt.Sprintf(
@@ -68,7 +67,7 @@ func blocked(reason, message string) outcome {
 	}
 }
 
-// orphan leaves the resources and their record, and says so once.
+// orphan keeps the resources and their state, and emits one Event.
 func (r *Reconciler) orphan(ctx context.Context, sc *scope, snapshot *state.Snapshot) outcome {
 	count := len(snapshot.Rows) + len(snapshot.Pending)
 	cause := "spec.deletion.policy Orphan"
@@ -87,7 +86,7 @@ func (r *Reconciler) orphan(ctx context.Context, sc *scope, snapshot *state.Snap
 // destroy deletes every recorded resource under the lock, through the same record and
 // gates as any plan.
 func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.PlanRecord, snapshot *state.Snapshot) outcome {
-	// Secrets of the Stack may be gone before it; without its keys nothing sealed opens.
+	// The Stack's Secrets may be gone already, but the sealing keys are needed to read state.
 	if err := r.openSecrets(ctx, sc); err != nil {
 		return errorOutcome(err, stageDestroy)
 	}
@@ -165,9 +164,8 @@ func (n *run) notDestroyed() string {
 	return clip.To(text, clip.MaxMessage/4)
 }
 
-// finalize removes the Lease, ends the partition as it was at that serial, and last
-// takes off the finalizer, with which the Stack is gone. The Lease comes first: one that
-// is held stands for a run that may still make something.
+// finalize deletes the Lease, ends the partition if it is still at serial, and removes the finalizer.
+// The Lease comes first, because a held one means that a run may still create resources.
 func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why state.Ending, event *notice.Notice) outcome {
 	// Another replica may have finished this deletion, and a new Stack adopted the partition, before
 	// the serial was read. A later adoption moves the serial.
@@ -187,7 +185,7 @@ func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why 
 	if !ended {
 		return requeueSoon()
 	}
-	// While there is an object that it is about, and once, also if that object stays.
+	// Emit while the object still exists, and only once even if it lingers.
 	if event != nil && r.cache.events.IsNew(sc.key(), event.Reason, string(sc.stack.UID)) {
 		r.emit(sc.stack, event)
 	}

@@ -168,8 +168,7 @@ func TestFailedDestroyIsTriedAgain(t *testing.T) {
 	}
 }
 
-// An orphaning that ended half-way is finished, also when the policy is another one by
-// then: what was let go is not destroyed.
+// An interrupted orphaning is completed, even if the policy has since changed to Destroy.
 func TestInterruptedOrphaning(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -201,8 +200,7 @@ func (s overtakenState) DeletePartition(ctx context.Context, partition string, s
 	return s.OperatorStore.DeletePartition(ctx, partition, serial, why)
 }
 
-// A row that lands when the partition was looked at already is neither lost nor
-// overlooked.
+// A row that is written during finalization is not lost.
 func TestRowThatLandsBeforeTheEnd(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)

@@ -52,8 +52,8 @@ func (f faultyProvider) Delete(ctx context.Context, r *model.Request) error {
 	return f.Provider.Delete(ctx, r)
 }
 
-// EX-23, operator.md 1.3: what a Stack says of a run that failed, by its failure mode and by
-// what became of what the run had done; and that it goes on when it can.
+// EX-23, operator.md 1.3: the status after a failed run depends on the failure mode and the rollback,
+// and the Stack recovers.
 func TestFailureModes(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -109,8 +109,7 @@ func TestFailedDeleteUndoesNothing(t *testing.T) {
 	}
 }
 
-// A run is cancelled by its epoch: it is undone, and not begun again, by another operator
-// neither, until somebody asks.
+// A cancelled run is rolled back, and is not started again without a request, even after a restart.
 func TestCancel(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -166,8 +165,8 @@ func (o *operator) told(s *v1alpha1.Stack) error {
 	return o.reconciler.runner.Active(keyOf(s)).ended()
 }
 
-// EX-37: what is left of an approved plan when its operator ends is done by the next one
-// under the same approval, while that is there.
+// EX-37: the next operator finishes a handed-over plan under the same approval, unless that was
+// withdrawn.
 func TestHandoverContinuesUnderItsApproval(t *testing.T) {
 	t.Parallel()
 	for _, withdrawn := range []bool{false, true} {
@@ -249,7 +248,7 @@ func TestRemainsOf(t *testing.T) {
 	}
 }
 
-// EX-36, EX-37: why a run is told to end, and what its Stack says then.
+// EX-36, EX-37: each cause of an interruption, and the resulting status.
 func TestInterrupts(t *testing.T) {
 	away := model.Errorf(model.ProviderError, model.ClassTransient, "the disk is away")
 	lost := model.Errorf(model.LeaseLostError, model.ClassTransient, "the lock was lost")
@@ -307,8 +306,8 @@ func TestInterrupts(t *testing.T) {
 	})
 }
 
-// PL-13: what a mandatory policy objects to is shown, and neither run nor asked about; one
-// that only advises stands in no one's way.
+// PL-13: a plan that violates a mandatory policy is shown, but neither run nor offered for approval.
+// An advisory policy blocks nothing.
 func TestPolicyViolation(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)

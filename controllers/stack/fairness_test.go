@@ -30,8 +30,7 @@ func (e blockingEngine) Compile(ctx context.Context, source engine.Source, optio
 	return e.Engine.Compile(ctx, source, options)
 }
 
-// However many Stacks of one namespace are worked on without an end, another namespace's are
-// made, edited and deleted.
+// A namespace whose reconciles never end does not block creates, edits and deletes in another.
 func TestNamespaceCannotTakeAllWorkers(t *testing.T) {
 	l := newLand(t)
 	other := *l

@@ -317,8 +317,8 @@ const (
 	lockBroken  = "a person breaks the lock"
 )
 
-// TestFencingIsJudged takes the fence away and demands that the judgement of the test above
-// objects: to what the loser writes, to what it calls, and to a rollback.
+// TestFencingIsJudged disables the fence and checks that TestFencing's assertions then catch the
+// loser's writes, calls and rollback.
 func TestFencingIsJudged(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -461,8 +461,8 @@ func saysLost(err error) bool {
 	return false
 }
 
-// sagaOf is what is wrong with how a run that lost its lock left its rollback: it must not
-// have begun, or have gone no further, with what it did not undo named.
+// sagaOf checks that a run that lost its lock did not start or continue its rollback, and named the
+// changes that remain.
 func sagaOf(report *apply.Report, onFailure string) string {
 	switch undone := len(report.RolledBack); {
 	case onFailure == plan.OnFailureHalt && undone > 0:

@@ -44,7 +44,7 @@ func (r *Reconciler) checkHead(ctx context.Context, n *run) error {
 	return nil
 }
 
-// headChange says what of a Stack is not as the plan was made from, "" if all is.
+// headChange describes how the Stack differs from the one that was planned, or returns "".
 func headChange(n *run, live *v1alpha1.Stack) string {
 	deleting := n.operation == operationDestroy
 	was := version.Of(n.record)

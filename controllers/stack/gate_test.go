@@ -15,7 +15,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// AP-18, AP-19: whatever of the head moved or is empty refuses, and says what it was.
+// AP-18, AP-19: any changed or empty part of the head stops the run, and the error names it.
 func TestHeadChange(t *testing.T) {
 	now := metav1.Now()
 	cases := []struct {

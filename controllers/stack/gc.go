@@ -13,8 +13,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Times between two sweeps: after one that did all there was to do, and after one that did
-// not.
+// Delays after a complete sweep and after a failed one.
 const (
 	sweepPeriod = time.Hour
 	sweepRetry  = 30 * time.Second
@@ -39,8 +38,8 @@ func (r *Reconciler) KeepSweeping(ctx context.Context) error {
 	}
 }
 
-// sweep ends what Stacks left that are gone without their finalizer, deletes old runs, and purges what was
-// orphaned for longer than the retention. One that fails keeps no other from its turn.
+// sweep ends the partitions of Stacks that were removed without their finalizer, deletes old runs, and
+// purges orphans that are past their retention. A failure does not stop the other steps.
 func (r *Reconciler) sweep(ctx context.Context) error {
 	there, err := r.existing(ctx)
 	if err != nil {
@@ -57,7 +56,7 @@ func (r *Reconciler) sweep(ctx context.Context) error {
 	return err
 }
 
-// existing is the UIDs of all Stacks that the cache knows. Who is not in it may exist.
+// existing returns the UIDs of all cached Stacks. A Stack that is missing from it may still exist.
 func (r *Reconciler) existing(ctx context.Context) (map[string]bool, error) {
 	var stacks v1alpha1.StackList
 	if err := r.Client.List(ctx, &stacks); err != nil {
@@ -129,13 +128,13 @@ func (r *Reconciler) sweepFolder(ctx context.Context, namespace, partition strin
 	p, err := r.Store.Partition(ctx, partition)
 	switch {
 	case errors.Is(err, state.ErrForeignInstallation):
-		err = nil // theirs to look after
+		err = nil // another installation's folder
 	case err != nil:
 	case p == nil:
 		if _, err = r.purgeFolder(ctx, namespace, partition); model.ClassOf(err) == model.ClassUser {
 			err = nil // its Stack exists
 		}
-	case p.Ended != "" && !p.Orphaned(): // neither does it live, nor has it a turn of its own
+	case p.Ended != "" && !p.Orphaned(): // ended, and not covered by sweepOrphans
 		_, _, err = r.Folders.Remove(ctx, namespace, partition)
 	}
 	return err

@@ -7,15 +7,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// handedOver is the reason in the record of a plan whose run an operator's end interrupted.
+// handedOver is the reason recorded for a plan whose run was interrupted by a shutdown.
 const handedOver = "handed over while the operator stopped"
 
-// continuationOf begins who made a plan that is what is left of an approved one; the digest
-// of that follows.
+// continuationOf prefixes CreatedBy in the remainder of an approved plan. The approved digest follows.
 const continuationOf = "continuation of "
 
-// continues is the digest of the approved plan that a recorded one is what is left of, ""
-// of any other.
+// continues returns the digest of the approved plan that a record is the remainder of, or "".
 func continues(record *state.PlanRecord) string {
 	digest, ok := strings.CutPrefix(record.CreatedBy, continuationOf)
 	if !ok {
@@ -24,9 +22,9 @@ func continues(record *state.PlanRecord) string {
 	return digest
 }
 
-// resumedApproval is the digest of the approved plan that next only goes on with, "" if there is
-// none: its run was handed over, head and approval are what they were, and nothing is to be
-// done that was not approved (EX-37). What is not certainly so needs its own approval.
+// resumedApproval returns the digest of the approved plan that next continues, or "". That requires
+// that its run was handed over, that head and approval are unchanged, and that next contains only
+// approved changes (EX-37). In doubt, next needs its own approval.
 func resumedApproval(current, next *state.PlanRecord, given string) string {
 	if current == nil || given == "" || next.Status != state.PlanPlanned || current.Head != next.Head {
 		return ""
@@ -43,7 +41,7 @@ func resumedApproval(current, next *state.PlanRecord, given string) string {
 		if current.Reason == handedOver && state.PlanHash(current.Body) == current.Hash && plan.IsSubset(next.Body, current.Body) {
 			return approved
 		}
-	case state.PlanPlanned: // by an operator that ended before it began
+	case state.PlanPlanned: // the operator stopped again before the continuation started
 		if continues(current) != "" && current.ChangesetDigest == next.ChangesetDigest {
 			return approved
 		}

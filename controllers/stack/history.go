@@ -88,7 +88,7 @@ func pastRuns(runs []state.Run) (past []v1alpha1.PastRun) {
 	return past
 }
 
-// nextHistory is what a run found, else what status has, within the limit.
+// nextHistory returns the history that a run read, or else the existing one, cut to the limit.
 func nextHistory(history, found []v1alpha1.PastRun, spec *v1alpha1.StackSpec) []v1alpha1.PastRun {
 	if found != nil {
 		history = found

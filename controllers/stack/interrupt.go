@@ -22,15 +22,15 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Why a run is told to end, beside apply.ErrHandOver.
+// Causes for interrupting a run, in addition to apply.ErrHandOver.
 var (
 	errCancelled = errors.New("the run was cancelled by request")
 	errTooLong   = errors.New("the run took longer than spec.timeout")
 )
 
-// runContext is what a run works in. The operator's end hands the run over: nothing is undone
-// and another operator goes on (EX-37). A request to cancel it and the end of its time are
-// interrupts, after which the failure mode counts (EX-36). Whichever comes first is why.
+// runContext returns the context of a run. A shutdown hands the run over: nothing is rolled back, and
+// the next operator continues (EX-37). A cancel request or a timeout interrupts it, and the failure
+// mode applies (EX-36). The first of these becomes the context's cause.
 func (r *Reconciler) runContext(ctx context.Context, n *run) (working context.Context, done func()) {
 	working, n.interrupt = context.WithCancelCause(context.WithoutCancel(ctx))
 	if ctx.Err() != nil {
@@ -46,22 +46,20 @@ func (r *Reconciler) runContext(ctx context.Context, n *run) (working context.Co
 	}
 }
 
-// interrupted reports whether a run ended because it was told to, for a reason, and for
-// nothing else.
+// interrupted reports whether a run ended solely because it was interrupted with the cause why.
 func (n *run) interrupted(err, why error) bool {
 	return n.ended != nil && errors.Is(n.ended(), why) && model.IsKind(err, model.InterruptedRunError)
 }
 
-// wasCancelled reports whether somebody cancelled a run that failed. What else went wrong in
-// it meanwhile does not make it one that begins again; what ended with the lock is no
-// outcome of this run.
+// wasCancelled reports whether a failed run was cancelled. Other errors during the run do not make it
+// retryable, except for a lost lock, after which the run no longer decides the outcome.
 func (n *run) wasCancelled(err error) bool {
 	return n.ended != nil && errors.Is(n.ended(), errCancelled) && !model.IsKind(err, model.LeaseLostError) && !model.IsKind(err, model.FencedWriteError)
 }
 
 func (n *run) handedOver(err error) bool { return n.interrupted(err, apply.ErrHandOver) }
 
-// failed is the outcome of a run that did not do all of its plan.
+// failed returns the outcome of a run that did not complete its plan.
 func (n *run) failed(err error, at stage, result *engine.Result) outcome {
 	report := apply.NewReport()
 	if result != nil && result.Report != nil {
@@ -85,8 +83,8 @@ func (n *run) failed(err error, at stage, result *engine.Result) outcome {
 	return o.withSuffix(rollbackSummary(report) + retryHint(o.requeue, n.started && n.verdict.approved()))
 }
 
-// reasonOfFailure says what became of what a failed run did (operator.md 1.3). What comes
-// after phase 1 is never undone (EX-1).
+// reasonOfFailure returns the reason that says whether a failed run was rolled back (operator.md 1.3).
+// Failures after phase 1 are never rolled back (EX-1).
 func (n *run) reasonOfFailure(report *apply.Report) string {
 	switch {
 	case len(report.RollbackFailed) > 0:
@@ -100,8 +98,8 @@ func (n *run) reasonOfFailure(report *apply.Report) string {
 	}
 }
 
-// cancelled is the outcome of a run that somebody cancelled: it is not begun again before
-// something changes or is asked for.
+// cancelled returns the outcome of a cancelled run, which is not retried without a change or a
+// request.
 func (n *run) cancelled(err error, report *apply.Report) outcome {
 	return cancellation(describe(err)).withSuffix(rollbackSummary(report))
 }
@@ -172,7 +170,7 @@ func stillCancelled(status *v1alpha1.StackStatus) outcome {
 	return cancellation("the run is not started again")
 }
 
-// tooLong is the outcome of a run that was interrupted because its time was over.
+// tooLong returns the outcome of a run that exceeded spec.timeout.
 func (n *run) tooLong(err error, report *apply.Report) outcome {
 	o := outcome{
 		label: labelRetry, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonTimeout,

@@ -147,7 +147,7 @@ func TestStoreRestored(t *testing.T) {
 	}
 }
 
-// A Lease that may not be written is not somebody else's.
+// A forbidden write of the Lease is not reported as a held lock.
 func TestLeaseForbidden(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -215,9 +215,8 @@ func (p faultyPlans) Advance(ctx context.Context, partition, plan string, from [
 
 func (s faultyState) Plans() state.Plans { return faultyPlans{s.OperatorStore.Plans(), s.advance} }
 
-// What cannot be written down after a run that did all of its plan does not make it a
-// failed one: status says what was done, the approval is used, and the rest is made up
-// for by the next look.
+// Failed bookkeeping does not fail a successful run: status shows the result, the approval is used,
+// and the next reconcile does the rest.
 func TestBookkeepingThatFails(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -263,8 +262,8 @@ func TestBookkeepingThatFails(t *testing.T) {
 	}
 }
 
-// O-14: that an approval was used is known from the record of its run, whether or not
-// the status that says so was ever written: the same plan does not run twice under it.
+// O-14: the plan record proves that an approval was used even if status was never written, so the plan
+// does not run twice.
 func TestUsedApprovalSurvivesACrash(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -290,7 +289,7 @@ func TestUsedApprovalSurvivesACrash(t *testing.T) {
 	}
 }
 
-// A crash after the run, before its status: that catches up with what was done.
+// After a crash between the run and its status write, status catches up.
 func TestStatusCatchesUpAfterACrash(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)

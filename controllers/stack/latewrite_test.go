@@ -41,7 +41,7 @@ type fencedHandle struct{ lease.Handle }
 
 func (fencedHandle) Fence() model.Fence { return model.Fence{Epoch: 7, Holder: "pod_run"} }
 
-// What a run may have written late is told at once, with an Event of its own.
+// Possible late writes are reported at once in their own Event.
 func TestLateWriteIsTold(t *testing.T) {
 	lost := model.Errorf(model.LeaseLostError, model.ClassTransient, "the lock was lost")
 	for _, c := range []struct {
@@ -143,8 +143,8 @@ func TestLateWriteOfAnyName(t *testing.T) {
 	}
 }
 
-// A run that lost its lock knows that its outcome is no news if somebody wrote since; any
-// other failure is settled upon what is there.
+// After a status conflict, a run that lost its lock drops its outcome. Any other failure is applied to
+// the newer status.
 func TestOutcomeOfALostRun(t *testing.T) {
 	for kind, lost := range map[model.Kind]bool{model.LeaseLostError: true, model.FencedWriteError: true, model.ProviderError: false} {
 		n := &run{scope: &scope{stack: stackAt(1)}}

@@ -421,8 +421,7 @@ with Stack("copy", region="r"):
 	}
 }
 
-// Somebody else's ConfigMap of the view's name is left alone, which is told once, and
-// costs no further look.
+// A foreign ConfigMap with the view's name is left alone, reported once and not retried.
 func TestForeignPlanView(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -441,7 +440,7 @@ func TestForeignPlanView(t *testing.T) {
 	}
 }
 
-// A status that somebody else wrote is mended at the next look.
+// The next reconcile corrects a status that somebody else wrote.
 func TestForeignStatusIsMended(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)

@@ -8,9 +8,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// runLock is a Locker that tells when it was taken and stays held when the engine is
-// done with it: what became of the plan is recorded under the same fence (operator.md
-// 1.8, steps 13 to 15). Whoever made it must call close.
+// runLock is a Locker that calls back on acquisition and ignores the engine's release, so that the
+// result is recorded under the same fence (operator.md 1.8, steps 13 to 15). Its creator must call
+// close.
 type runLock struct {
 	inner lease.Locker
 	taken func(ctx context.Context, handle lease.Handle)
@@ -29,7 +29,7 @@ func (l *runLock) Acquire(ctx context.Context) (lease.Handle, error) {
 	return keptHandle{Handle: handle, lock: l}, nil
 }
 
-// fence is what writes of the run carry.
+// fence returns the fencing token for the run's writes.
 func (l *runLock) fence() *model.Fence {
 	fence := l.handle.Fence()
 	return &fence
@@ -59,14 +59,14 @@ type keptHandle struct {
 	lock *runLock
 }
 
-// Observe lets the engine tell of renewals, where the lock does (EX-39).
+// Observe forwards renewals to the engine, if the lock reports them (EX-39).
 func (h keptHandle) Observe(sink func(lease.Renewal)) {
 	if observed, ok := h.Handle.(lease.Observed); ok {
 		observed.Observe(sink)
 	}
 }
 
-// tookOver is who held the lock before and never gave it back, "" if nobody.
+// tookOver returns the previous holder if it never released the lock, or "".
 func tookOver(handle lease.Handle) string {
 	if successor, ok := handle.(lease.Successor); ok {
 		return successor.TookOver()
@@ -74,12 +74,12 @@ func tookOver(handle lease.Handle) string {
 	return ""
 }
 
-// Release leaves the lock to close.
+// Release does nothing; runLock.close releases the lock.
 func (keptHandle) Release(context.Context) error { return nil }
 
 func (h keptHandle) Abandon() { h.lock.abandon() }
 
-// recordTimeout bounds what is still written when the operator stops.
+// recordTimeout bounds the writes that continue during a shutdown.
 const recordTimeout = 20 * time.Second
 
 // detached outlives the reconcile: results are recorded even while the operator stops.

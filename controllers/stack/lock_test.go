@@ -34,8 +34,8 @@ func (h *notedHandle) TookOver() string { return h.from }
 
 func (h *notedHandle) Acquire(context.Context) (lease.Handle, error) { return h, nil }
 
-// The lock of a run outlives the engine's part of it, unless a call may still be in flight:
-// then nobody gives it back, and it lapses (EX-33, LS-10).
+// The lock is held after the engine returns. If a call may still be in flight, it is left to expire
+// (EX-33, LS-10).
 func TestRunLock(t *testing.T) {
 	for _, c := range []struct {
 		reason string

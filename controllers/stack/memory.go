@@ -21,17 +21,16 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// reservation is the memory that a reconcile has reserved, by what it is for. It is reserved before
-// it is used; what was reserved for the worst is given back once it is known. Nobody waits
-// for more while holding something: who cannot grow at once lets go of everything, and is
-// back in the line for all that it is known to need.
+// reservation is the memory that a reconcile has reserved, by purpose. Each step reserves its worst
+// case first and shrinks to the real size afterwards. To avoid deadlock, a reconcile that cannot grow
+// at once releases everything and queues again for its total.
 type reservation struct {
 	key  types.NamespacedName
 	pool *memoryPool
 
-	mu    sync.Mutex // a run's nodes report from many sides
+	mu    sync.Mutex // a run's nodes call retain concurrently
 	held  *membudget.Reservation
-	floor int64 // what was claimed at the start: what it took the last time
+	floor int64 // minimum size: what the previous attempt needed
 	parts map[purpose]int64
 }
 
@@ -39,36 +38,36 @@ type reservation struct {
 type purpose int
 
 const (
-	forCompilation purpose = iota // while it is evaluated, and as long as it lives
-	forState                      // what is recorded
-	forPlan                       // its record and its view
-	forRun                        // what a run holds beside all these
-	forOutputs                    // what nodes gave, beside what was foreseen
-	forSurvey                     // another look at what is recorded
+	forCompilation purpose = iota // the evaluation, then its result
+	forState                      // the loaded state
+	forPlan                       // the plan's record and view
+	forRun                        // the run's own working memory
+	forOutputs                    // node outputs beyond the estimate
+	forSurvey                     // a second copy of the state, after a takeover
 )
 
-// What a reconcile begins with, and what a run waits for outputs to have room.
+// Initial sizes and waiting times.
 const (
-	firstMemory  = 32 << 20 // of the first try of an evaluation
+	firstMemory  = 32 << 20 // limit of the first attempt at an evaluation
 	outputsChunk = 256 << 10
 	outputsWait  = 10 * time.Second
-	firstWait    = 100 * time.Millisecond // of a worker
-	silentWait   = 3 * time.Second        // a wait that is longer is told
+	firstWait    = 100 * time.Millisecond // how long a worker blocks
+	silentWait   = 3 * time.Second        // longer waits are shown in status
 )
 
 // memoryWaitError is the error of a reconcile that has to wait for memory.
 type memoryWaitError struct {
 	need, total int64
-	long        bool // longer than a moment
-	unseen      bool // this generation was not looked at before
+	long        bool // it has waited for longer than silentWait
+	unseen      bool // this generation was not observed yet
 }
 
 func (e *memoryWaitError) Error() string {
 	return fmt.Sprintf("waits for memory: it needs %d MiB of the operator's %d, which others are using", e.need>>20, e.total>>20)
 }
 
-// memoryPool are what Stacks are known to need, and since when they wait for it. It is an
-// estimate that is sound to lose.
+// memoryPool is the shared budget, with an estimate of each Stack's needs. The estimates are safe to
+// lose.
 type memoryPool struct {
 	budget *membudget.Budget
 	now    func() time.Time
@@ -78,15 +77,15 @@ type memoryPool struct {
 }
 
 type memoryEstimate struct {
-	memory   int64     // that the evaluation takes
-	memoryOf string    // the digest of the source that took it
-	state    int64     // that what is recorded takes
-	total    int64     // of a reconcile that could not grow; 0 = none waits
-	outputs  int64     // that a run took beyond what was foreseen
-	since    time.Time // that it waits; zero = it does not
+	memory   int64     // bytes for the evaluation
+	memoryOf string    // digest of the source that memory applies to
+	state    int64     // bytes for the loaded state
+	total    int64     // bytes that a waiting reconcile needs; 0 if none waits
+	outputs  int64     // bytes of outputs beyond a run's estimate
+	since    time.Time // start of the wait; zero if there is none
 }
 
-// memoryFor is what the evaluation of a source is known to take, 0 if nothing is known.
+// memoryFor returns the bytes that evaluating a source needs, or 0 if unknown.
 func (n memoryEstimate) memoryFor(digest string) int64 {
 	if n.memoryOf != digest {
 		return 0
@@ -116,7 +115,7 @@ func (n *memoryPool) updateEstimate(key types.NamespacedName, change func(*memor
 	return of
 }
 
-// drop ends what is known of a Stack that is gone.
+// drop removes the estimate and the queued claim of a deleted Stack.
 func (n *memoryPool) drop(key types.NamespacedName) {
 	n.budget.Leave(owner(key))
 	n.mu.Lock()
@@ -128,8 +127,8 @@ func owner(key types.NamespacedName) membudget.Owner {
 	return membudget.Owner{Namespace: key.Namespace, Name: key.Name}
 }
 
-// reserveMemory reserves what a reconcile begins with. A worker waits for a moment, the first time;
-// then it is given back, and the place in the line is kept.
+// reserveMemory makes a reconcile's initial reservation. Only the first attempt blocks, briefly. After
+// that the worker is freed and the claim stays queued.
 func (r *Reconciler) reserveMemory(ctx context.Context, sc *scope) error {
 	key := sc.key()
 	known := r.memoryPool.estimate(key)
@@ -154,10 +153,10 @@ func (r *Reconciler) initialClaim(known memoryEstimate) int64 {
 	return max(known.total, 2*min(max(known.memory, firstMemory), r.evaluationLimit()))
 }
 
-// refusal is what not getting so much memory means.
+// refusal converts a failed claim into an error, and records its size for the next attempt.
 func (n *memoryPool) refusal(sc *scope, err error, size int64) error {
 	if isTooLarge, ok := errors.AsType[membudget.TooLargeError](err); ok {
-		n.updateEstimate(sc.key(), func(of *memoryEstimate) { *of = memoryEstimate{} }) // an edit begins anew
+		n.updateEstimate(sc.key(), func(of *memoryEstimate) { *of = memoryEstimate{} }) // an edited Stack starts without estimates
 		return n.neverFits(isTooLarge)
 	}
 	now := n.now()
@@ -173,20 +172,20 @@ func (n *memoryPool) refusal(sc *scope, err error, size int64) error {
 	}
 }
 
-// neverFits is the error of what does not fit even alone.
+// neverFits returns the error for a Stack that exceeds the whole budget.
 func (n *memoryPool) neverFits(e membudget.TooLargeError) error {
 	return model.Errorf(model.AtlantideError, model.ClassUser,
 		"the Stack is too large for this operator: %w for all Stacks together; make it smaller, or ask the platform team for more (--memory-total)", e)
 }
 
-// release gives everything back.
+// release frees the whole reservation.
 func (m *reservation) release() {
 	if m != nil {
 		m.held.Release()
 	}
 }
 
-// set reserves so much for a purpose, in the place of what was reserved for it.
+// set replaces the size that is reserved for a purpose.
 func (m *reservation) set(ctx context.Context, sc *scope, what purpose, size int64) error {
 	if m == nil {
 		return nil
@@ -213,31 +212,31 @@ func (m *reservation) total(what purpose, size int64) int64 {
 	return size
 }
 
-// of is what is reserved for a purpose.
+// of returns the size that is reserved for a purpose.
 func (m *reservation) of(what purpose) int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.parts[what]
 }
 
-// drop takes what is reserved for a purpose as free for another one.
+// drop makes the memory of a purpose available to the others, without releasing it.
 func (m *reservation) drop(what purpose) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.parts, what)
 }
 
-// left is what a purpose may have at most, beside all others.
+// left returns the most that a purpose could get, given the other purposes.
 func (m *reservation) left(what purpose) int64 { return m.pool.budget.Total() - m.total(what, 0) }
 
-// hold keeps all that is reserved to the end, and takes it as not used yet for a purpose.
+// hold keeps the reservation from shrinking, and marks the memory of a purpose as unused.
 func (m *reservation) hold(what purpose) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.floor, m.parts[what] = m.held.Size(), 0
 }
 
-// trim gives back what was claimed at the start and has no purpose.
+// trim releases the part of the initial claim that no purpose uses.
 func (m *reservation) trim() {
 	m.floor = 0
 	m.held.Shrink(m.total(forSurvey, 0))
@@ -250,8 +249,8 @@ func (m *reservation) grow(ctx context.Context, total int64) error {
 	return m.held.Grow(atOnce, total)
 }
 
-// retain reserves what the outputs of a run's nodes take. A run that does not get it ends,
-// and begins the next time with what it lacked.
+// retain reserves memory for the outputs of a node. If it cannot, the run fails and its next attempt
+// reserves more from the start.
 func (m *reservation) retain(ctx context.Context, bytes int64) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -268,7 +267,7 @@ func (m *reservation) retain(ctx context.Context, bytes int64) error {
 	defer cancel()
 	err := m.held.Grow(ctx, min(total+outputsChunk, max(total, m.pool.budget.Total())))
 	if err == nil || errors.Is(ctx.Err(), context.Canceled) {
-		return nil // a run that ends takes no more
+		return nil // granted, or the run is ending anyway
 	}
 	m.pool.updateEstimate(m.key, func(n *memoryEstimate) { n.outputs = max(n.outputs, 2*kept) })
 	if isTooLarge, ok := errors.AsType[membudget.TooLargeError](err); ok {
@@ -278,8 +277,8 @@ func (m *reservation) retain(ctx context.Context, bytes int64) error {
 		"what the run's resources gave takes more memory than there is now; what was done is recorded, and the rest is planned again")
 }
 
-// waitingForMemory is the outcome of a reconcile that waits for memory: nothing is written of a
-// wait that is over in a moment.
+// waitingForMemory returns the outcome of a reconcile that waits for memory. A short wait is not
+// written to status.
 func waitingForMemory(e *memoryWaitError, at stage) outcome {
 	o := outcome{label: labelMemory, keepConditions: true, requeue: retry.Memory}
 	if !e.long {
@@ -295,7 +294,7 @@ func waitingForMemory(e *memoryWaitError, at stage) outcome {
 	return o
 }
 
-// memoryMetrics tell how much of the budget is in use.
+// memoryMetrics reports the use of the memory budget.
 type memoryMetrics struct {
 	pool                      atomic.Pointer[memoryPool] // nil before there is a reconciler
 	budget, reserved, waiting *prometheus.Desc
@@ -312,14 +311,14 @@ func newMemoryMetrics() *memoryMetrics {
 	}
 }
 
-// Describe is for prometheus.
+// Describe implements prometheus.Collector.
 func (m *memoryMetrics) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{m.budget, m.reserved, m.waiting} {
 		ch <- d
 	}
 }
 
-// Collect is for prometheus.
+// Collect implements prometheus.Collector.
 func (m *memoryMetrics) Collect(ch chan<- prometheus.Metric) {
 	n := m.pool.Load()
 	if n == nil {

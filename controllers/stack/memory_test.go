@@ -27,8 +27,7 @@ func nulls(n string) string {
 	return "from atlantide.providers.local import Null\nd = {f'key-{i}': f'value-{i}' for i in range(60)}\nfor i in range(" + n + "):\n    Null(f'n{i}', triggers=d)\n"
 }
 
-// What does not fit alone is refused with how much it needs and how much there is, and an
-// edit that fits is applied.
+// A Stack that exceeds the whole budget is refused with both sizes, and a smaller edit is applied.
 func TestStackThatIsTooLargeForTheOperator(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -85,8 +84,7 @@ func TestStackThatWaitsForMemory(t *testing.T) {
 	})
 }
 
-// What was done of a request to purge is echoed though the Stack then waits for memory, and
-// the request is not answered by every look at it.
+// A purge request is echoed, and handled only once, while the Stack waits for memory.
 func TestPurgeWhileAStackWaitsForMemory(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)

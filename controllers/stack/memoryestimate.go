@@ -11,30 +11,29 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// What the parts of a reconcile take, in bytes, as measured (docs/performance.md) and
-// rounded up.
+// Memory estimates in bytes, measured (docs/performance.md) and rounded up.
 const (
-	recordedNode = 6 << 10 // of a plan while its record and its view are made
-	runNode      = 3 << 10 // of a run: the plan under the lock, rows, undos, the report
-	afterNode    = 2 << 10 // of the plan after a run, and of outputs that nobody knew of before
-	loadedRow    = 2 << 10 // of the first guess of what is recorded
+	recordedNode = 6 << 10 // per node, while a plan's record and view are built
+	runNode      = 3 << 10 // per node of a run: the plan under the lock, rows, undos, the report
+	afterNode    = 2 << 10 // per node after a run: the next plan and new outputs
+	loadedRow    = 2 << 10 // per row, as a first guess at the size of state
 	smallestLoad = 1 << 20
 	defaultLimit = 256 << 20 // of an evaluation (engine.CompileOptions.Memory)
 )
 
-// isMemoryWait reports whether an error only says that there is no memory now.
+// isMemoryWait reports whether an error means that memory is not available yet.
 func isMemoryWait(err error) bool {
 	_, ok := errors.AsType[*memoryWaitError](err)
 	return ok
 }
 
-// isTooLarge reports whether something does not fit into the operator's memory even alone.
+// isTooLarge reports whether an error means that the whole memory budget is too small.
 func isTooLarge(err error) bool {
 	_, ok := errors.AsType[membudget.TooLargeError](err)
 	return ok
 }
 
-// evaluationLimit is what one evaluation may take.
+// evaluationLimit returns the memory limit of one evaluation, in bytes.
 func (r *Reconciler) evaluationLimit() int64 {
 	if r.Memory == 0 {
 		return defaultLimit
@@ -42,8 +41,8 @@ func (r *Reconciler) evaluationLimit() int64 {
 	return r.Memory
 }
 
-// load reads what is recorded, with room for as much as it took the last time, or as its
-// count of resources makes likely, and with twice as much whenever that was not enough.
+// load reads the state. It reserves the size of the last load, or a guess from the resource count, and
+// doubles that until the state fits.
 func (r *Reconciler) load(ctx context.Context, sc *scope) (*state.Snapshot, error) {
 	size := r.memoryPool.estimate(sc.key()).state
 	if was := sc.stack.Status.State; size == 0 && was != nil {
@@ -69,7 +68,7 @@ func (r *Reconciler) load(ctx context.Context, sc *scope) (*state.Snapshot, erro
 	}
 }
 
-// loadForSurvey reads what is recorded for somebody who holds it already.
+// loadForSurvey reads a second copy of the state, with memory of its own.
 func (r *Reconciler) loadForSurvey(ctx context.Context, sc *scope) (*state.Snapshot, error) {
 	size := 2 * max(r.memoryPool.estimate(sc.key()).state, smallestLoad)
 	if sc.memory == nil {
@@ -80,11 +79,11 @@ func (r *Reconciler) loadForSurvey(ctx context.Context, sc *scope) (*state.Snaps
 	if err := sc.memory.set(ctx, sc, forSurvey, size); err != nil {
 		return nil, err
 	}
-	defer func() { _ = sc.memory.set(ctx, sc, forSurvey, 0) }() // which is less
+	defer func() { _ = sc.memory.set(ctx, sc, forSurvey, 0) }() // shrinking cannot fail
 	return r.Store.Load(state.LimitLoad(ctx, size), sc.partition())
 }
 
-// loadAfter reads what is recorded after a run. What was recorded before is not held any more.
+// loadAfter reads the state after a run. The earlier snapshot must have been dropped.
 func (r *Reconciler) loadAfter(ctx context.Context, n *run) (*state.Snapshot, error) {
 	snapshot, err := r.Store.Load(state.LimitLoad(ctx, n.scope.memory.held.Size()), n.scope.partition())
 	if err == nil {
@@ -94,11 +93,11 @@ func (r *Reconciler) loadAfter(ctx context.Context, n *run) (*state.Snapshot, er
 	return snapshot, err
 }
 
-// recordSize is what a plan takes while its record and its view are made.
+// recordSize estimates the bytes needed to build a plan's record and view.
 func recordSize(nodes int) int64 { return int64(nodes) * recordedNode }
 
-// reserveForRun reserves what a run takes beside what it begins with. It returns how many
-// bytes the run may load if the state was written since it was planned.
+// reserveForRun adds a run's memory to the reservation. It returns how many bytes the run may load if
+// the state changed since it was planned.
 func (r *Reconciler) reserveForRun(ctx context.Context, sc *scope, pl *planned) (limit int64, err error) {
 	nodes := int64(len(pl.plan.Changes))
 	holds := pl.compilation.HeapSize() + sc.memory.of(forState)
@@ -120,8 +119,8 @@ func (r *Reconciler) reserveForRun(ctx context.Context, sc *scope, pl *planned) 
 	return recorded + recorded/8 + smallestLoad, nil
 }
 
-// inFlightSize is what the nodes take that are worked on at once: their inputs, as they were and as
-// they will be, and the texts that these are made of.
+// inFlightSize estimates the bytes of the nodes that are applied concurrently: their old and new
+// inputs, and the texts that those are resolved from.
 func inFlightSize(pl *planned, parallelism int) int64 {
 	largest := int64(0)
 	for i := range pl.plan.Changes {
@@ -139,7 +138,7 @@ func inFlightSize(pl *planned, parallelism int) int64 {
 	return largest * int64(min(parallelism, len(pl.plan.Changes)))
 }
 
-// stateAfter is what will be recorded after a run, outputs that are not known yet left out.
+// stateAfter estimates the size of the state after a run, without outputs that are not known yet.
 func stateAfter(pl *planned) (size int64) {
 	for i := range pl.plan.Changes {
 		c := &pl.plan.Changes[i]

@@ -14,9 +14,8 @@ import (
 // maxSourceLine bounds the part of a config's line that a message shows, in code points.
 const maxSourceLine = 160
 
-// describe is the text of an error as a condition shows it: the message with its
-// position, then, where the error points into a config, the line and a caret, then the
-// first of what failed beside it.
+// describe formats an error for a condition: the message with its position, the source line and a
+// caret if it has one, and the first few other failures.
 func describe(err error) string {
 	var e *model.Error
 	if !errors.As(err, &e) {
@@ -32,7 +31,7 @@ func describe(err error) string {
 		}
 	}
 	others := alsoFailed(e.AlsoFailed)
-	if len(excerpt)+len(others) > clip.MaxMessage/2 { // the error itself goes before what comes with it
+	if len(excerpt)+len(others) > clip.MaxMessage/2 { // leave room for the main error
 		others = more(len(e.AlsoFailed))
 	}
 	return clip.To(text, clip.MaxMessage-len(excerpt)-len(others)) + excerpt + others
@@ -45,7 +44,7 @@ const (
 	maxAlsoText = 120
 )
 
-// alsoFailed is the first few of further failures, and how many there are beyond them.
+// alsoFailed formats the first few further failures and counts the rest.
 func alsoFailed(list []*model.Error) string {
 	var text strings.Builder
 	shown := min(len(list), maxAlso)
@@ -62,11 +61,10 @@ func more(n int) string {
 	return fmt.Sprintf("\n(and %d more)", n)
 }
 
-// errorLine is the text of an error on one line: the lines of a message are those that this
-// package makes.
+// errorLine formats an error on one line, so that untrusted text cannot add lines to a message.
 func errorLine(err error) string { return safetext.Line(tenantMessage(err)) }
 
-// nameOf is a name of others, by which no two look the same, of at most limit bytes.
+// nameOf escapes an untrusted name unambiguously and cuts it to limit bytes.
 func nameOf(name string, limit int) string { return clip.To(safetext.Name(name), limit) }
 
 // short is the first 12 hex digits of a digest, for texts that people read.

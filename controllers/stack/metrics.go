@@ -18,7 +18,7 @@ type Metrics struct {
 	StateWrites   prometheus.Counter
 	Reconciles    *prometheus.CounterVec // by outcome
 	Orphaned      prometheus.Counter     // resources left behind
-	Purged        prometheus.Counter     // partitions that were forgotten
+	Purged        prometheus.Counter     // partitions purged
 	Queue         *queueMetrics
 	Memory        *memoryMetrics
 	Slots         *slotMetrics

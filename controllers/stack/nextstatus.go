@@ -15,8 +15,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 )
 
-// findings are what a reconcile learned for status, beside its outcome; nil and ""
-// leave what status says.
+// findings are the status fields that a reconcile determined. Zero values leave status unchanged.
 type findings struct {
 	artifact    *v1alpha1.StackArtifact
 	plan        *v1alpha1.StackPlan
@@ -43,15 +42,15 @@ func (f findings) empty(status *v1alpha1.StackStatus) bool {
 	return reflect.ValueOf(f).IsZero()
 }
 
-// handledApproval is what became of the approval annotation.
+// handledApproval is the state of the approval annotation after a plan was judged.
 type handledApproval struct {
 	digest     string // what LastHandledApproval becomes
 	early      *v1alpha1.EarlyApproval
 	superseded string // digest of the approved plan that another one took the place of
 }
 
-// nextStatus is the next status: what was, what was found, and what came out of it. It is
-// pure, so that a write that met a conflict can be made again from the newer status.
+// nextStatus computes status from the previous status, the findings and the outcome. It is pure, so
+// that it can be applied again to a newer status after a conflict.
 func nextStatus(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outcome, now time.Time) v1alpha1.StackStatus {
 	next := *was.DeepCopy()
 	next.Cancelled = o.reason == v1alpha1.ReasonCancelled || o.ready != metav1.ConditionTrue && staysCancelled(&was, stack.Generation, f)
@@ -163,8 +162,8 @@ func retractProgress(status *v1alpha1.StackStatus, message string) {
 	}
 }
 
-// readyWithoutStore is Ready while the state store does not answer: what was True is not known
-// any more, what was not is still not.
+// readyWithoutStore returns the status of Ready during a state store outage: Unknown if the Stack was
+// ready before, otherwise False.
 func readyWithoutStore(was []metav1.Condition) metav1.ConditionStatus {
 	ready := meta.FindStatusCondition(was, v1alpha1.ConditionReady)
 	if ready == nil || ready.Status == metav1.ConditionFalse ||

@@ -233,7 +233,7 @@ func TestNotWritten(t *testing.T) {
 	}
 }
 
-// A lock in status goes with the run it was of, also while nothing else is written.
+// The lock of an ended run leaves status even if the conditions are kept.
 func TestUnlocked(t *testing.T) {
 	was := v1alpha1.StackStatus{Lock: &v1alpha1.StackLock{Epoch: 4}, ObservedGeneration: 1}
 	suspended := outcome{label: labelSuspended, keepConditions: true}

@@ -18,8 +18,8 @@ func ownerOf(p *state.Partition) (types.NamespacedName, types.UID) {
 	return types.NamespacedName{Namespace: p.Namespace, Name: p.Name}, types.UID(p.OwnerUID)
 }
 
-// ownerExists reports whether the Stack that a partition belongs to is there, as the API server
-// says and not the cache. A UID never changes its name and never comes back.
+// ownerExists asks the API server, not the cache, whether a partition's Stack exists. A negative
+// answer is final, because UIDs are never renamed or reused.
 func (r *Reconciler) ownerExists(ctx context.Context, p *state.Partition) (bool, error) {
 	key, uid := ownerOf(p)
 	stack := &v1alpha1.Stack{}
@@ -33,9 +33,9 @@ func (r *Reconciler) ownerExists(ctx context.Context, p *state.Partition) (bool,
 	return stack.UID == uid, nil
 }
 
-// endIfOwnerGone ends a partition that lives if its Stack does not exist, and reports whether it
-// is ended then. A run that goes on for it is told to stop, and waited for as for any lock;
-// ending fences whatever is left of it. Its names are free, its record stays.
+// endIfOwnerGone ends a partition whose Stack no longer exists, and reports whether the partition is
+// ended. A run in progress is stopped and its lock awaited; ending the partition fences any late
+// writes. The stack names are released and the state is kept.
 func (r *Reconciler) endIfOwnerGone(ctx context.Context, p *state.Partition) (bool, error) {
 	if p.Ended != "" {
 		return true, nil
@@ -48,7 +48,7 @@ func (r *Reconciler) endIfOwnerGone(ctx context.Context, p *state.Partition) (bo
 	if err := r.Leases.Delete(ctx, key, p.ID); err != nil {
 		return false, err
 	}
-	// What is read after the lock was seen free is what a run has left.
+	// Read again now that the lock is free, to see the run's last writes.
 	now, err := r.Store.Partition(ctx, p.ID)
 	if err != nil || now == nil {
 		return err == nil, err
@@ -77,7 +77,7 @@ func (r *Reconciler) endIfOwnerGone(ctx context.Context, p *state.Partition) (bo
 	return true, nil
 }
 
-// reconcileNotFound ends what a Stack left that is gone, if it left anything that lives.
+// reconcileNotFound ends the live partitions of a Stack that no longer exists.
 func (r *Reconciler) reconcileNotFound(ctx context.Context, key types.NamespacedName) (ctrl.Result, error) {
 	named, err := r.Store.PartitionsNamed(ctx, key.Namespace, key.Name)
 	for i := range named {
@@ -91,7 +91,7 @@ func (r *Reconciler) reconcileNotFound(ctx context.Context, key types.Namespaced
 	return ctrl.Result{}, nil
 }
 
-// maxVanished bounds how many vanished owners of names one reconcile makes room for.
+// maxVanished bounds how many partitions of vanished Stacks one reconcile ends to free their names.
 const maxVanished = 16
 
 // claimNames claims the in-config stack names of a configuration. A name that belongs to a

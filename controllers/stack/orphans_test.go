@@ -17,8 +17,8 @@ import (
 
 func sweeping(s *settings) { s.sweeps = true }
 
-// vanish deletes a Stack and takes its finalizer away, as somebody in a hurry does. No
-// operator may work, or it would let the Stack go as it should be.
+// vanish force-deletes a Stack by removing its finalizer. No operator may be running, or it would
+// finalize the Stack normally.
 func (l *land) vanish(s *v1alpha1.Stack) {
 	l.Helper()
 	l.edit(s, func(s *v1alpha1.Stack) { s.Finalizers = nil })
@@ -46,8 +46,7 @@ func (l *land) leaseNames() (names []string) {
 
 func demoAs(name string) string { return strings.ReplaceAll(variantA(), "demo", name) }
 
-// Names of a Stack whose finalizer was taken away are free, its Lease goes, and its record
-// is kept for who asks.
+// A force-deleted Stack's names are released and its Lease is deleted, but its state is kept.
 func TestNamesOfAVanishedStackAreFree(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -73,7 +72,7 @@ func TestNamesOfAVanishedStackAreFree(t *testing.T) {
 	}
 }
 
-// An operator that starts finds what vanished while none worked, though nobody asks for it.
+// The first sweep finds Stacks that were force-deleted while no operator ran.
 func TestSweepFindsWhatVanished(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -93,7 +92,7 @@ func TestSweepFindsWhatVanished(t *testing.T) {
 	}
 }
 
-// An operator that works hears of it by the deletion.
+// A running operator notices a force-deletion by its watch event.
 func TestVanishedWhileAnOperatorWorks(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -126,8 +125,7 @@ func TestFinalizerIsPutBack(t *testing.T) {
 	l.eventually(func(g gomega.Gomega) { g.Expect(l.read(s).Finalizers).To(gomega.ConsistOf(v1alpha1.Finalizer)) })
 }
 
-// A new Stack of a name whose Stack vanished makes nothing twice, until the record of the
-// old one is purged by request.
+// A Stack that replaces a force-deleted one creates nothing until the old state is purged.
 func TestStateElsewhere(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -189,7 +187,7 @@ func TestLiveStackIsNotEnded(t *testing.T) {
 	}
 }
 
-// A partition that somebody else ended, or adopted, between two looks counts as what it is now.
+// A partition that was ended or adopted between two reads is judged by the second.
 func TestVanishedLooksAgain(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)

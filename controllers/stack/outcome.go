@@ -22,13 +22,13 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// outcome is what a reconcile came to: what the conditions will say, when to look
-// again, and what to announce. Making one does no I/O.
+// outcome is the result of a reconcile: its conditions, its requeue and its Event. Building one does
+// no I/O.
 type outcome struct {
 	label string // of atlantide_reconcile_total
 
-	// ready is the status of Ready; "" leaves Ready as it is, kept leaves all
-	// conditions so.
+	// ready is the status of Ready; "" leaves Ready unchanged. keepConditions leaves all conditions
+	// unchanged.
 	ready          metav1.ConditionStatus
 	keepConditions bool
 	reason         string
@@ -36,16 +36,16 @@ type outcome struct {
 	abnormal       []condition.Condition // beside Ready; without a reason and message they repeat those above
 	waitsFor       v1alpha1.WaitingFor   // without a reason it takes the one above
 
-	// run is set alone: the reconcile goes on in the runner, and comes to its outcome there.
+	// run, if set, is the only field that is: the reconcile continues in the runner.
 	run *run
 
 	failed    *retry.Failure // counts as a failed try
 	requeue   retry.When
-	delay     time.Duration // what again comes to; set by finish
-	concluded conclusion    // what an unchanged fingerprint may skip; 0 = nothing
+	delay     time.Duration // computed from requeue by finish
+	concluded conclusion    // cached for the fast path; 0 = do not cache
 	event     *notice.Notice
-	gone      bool // there is no object any more to write to
-	lockLost  bool // the run behind it lost its lock: what is in status may be the next holder's
+	gone      bool // the object was deleted
+	lockLost  bool // the run lost its lock, so status may be the next holder's
 }
 
 // Labels of atlantide_reconcile_total.
@@ -121,7 +121,7 @@ func errorOutcome(err error, at stage) outcome {
 	return o.withSuffix(credentialFailureOf(err).advice)
 }
 
-// withReason is the outcome under another reason.
+// withReason replaces the reason of the outcome and its Event.
 func (o outcome) withReason(reason string) outcome {
 	o.reason = reason
 	if o.event != nil {
@@ -132,7 +132,7 @@ func (o outcome) withReason(reason string) outcome {
 	return o
 }
 
-// withSuffix is the outcome with more to say at the end of its message.
+// withSuffix appends to the message, which is shortened if needed.
 func (o outcome) withSuffix(more string) outcome {
 	if more == "" {
 		return o
@@ -140,7 +140,7 @@ func (o outcome) withSuffix(more string) outcome {
 	return o.withMessage(clip.To(o.message, clip.MaxMessage-len(more)) + more)
 }
 
-// withMessage is the outcome with another message.
+// withMessage replaces the message of the outcome and its Event.
 func (o outcome) withMessage(message string) outcome {
 	o.message = message
 	if o.event != nil {
@@ -151,8 +151,8 @@ func (o outcome) withMessage(message string) outcome {
 	return o
 }
 
-// scrubbed is the outcome of a failure without any secret that the reconcile read: the text
-// of others may repeat what they were called with (EX-41).
+// scrubbed removes the secrets that the reconcile read from a failure's messages. Provider errors may
+// echo their inputs (EX-41).
 func (sc *scope) scrubbed(o outcome) outcome {
 	if sc.session == nil || !o.mayQuoteProvider() {
 		return o
@@ -169,8 +169,8 @@ func (o outcome) mayQuoteProvider() bool {
 	return o.failed != nil || o.label == labelRetry || o.reason == v1alpha1.ReasonCancelled
 }
 
-// patchFailed is the outcome of a change of the Stack itself that the API server did not
-// take. A conflict only says that the cache was behind.
+// patchFailed returns the outcome of a failed write to the Stack. A conflict only means that the cache
+// was stale.
 func patchFailed(err error, at stage) outcome {
 	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
 		return requeueSoon()
@@ -178,13 +178,13 @@ func patchFailed(err error, at stage) outcome {
 	return errorOutcome(err, at)
 }
 
-// requeueSoon is the outcome of a reconcile that was overtaken: it says nothing.
+// requeueSoon returns the outcome of a reconcile that lost a race. It leaves the conditions unchanged.
 func requeueSoon() outcome {
 	return outcome{label: labelReplan, keepConditions: true, requeue: retry.Soon}
 }
 
-// conflicting is the outcome of a name or a state that belongs to somebody else. Only a
-// change mends it, but one of the other's: it is looked at again by itself.
+// conflicting returns the outcome for a name or a state that has another owner. The Stack stalls but
+// is checked every interval, because the fix is a change to that owner.
 func conflicting(err error, reason string) outcome {
 	o := outcome{
 		label: labelStalled, ready: metav1.ConditionFalse, reason: reason, message: describe(err),
@@ -194,8 +194,8 @@ func conflicting(err error, reason string) outcome {
 	return o
 }
 
-// replanned is the outcome of a run that found another head or changeset under the
-// lock than the one that was decided on: it started nothing, or nothing more.
+// replanned returns the outcome of a run that stopped because the head or the changeset differed under
+// the lock.
 func replanned(err error) outcome {
 	return outcome{
 		label: labelReplan, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonPlanDrifted, message: describe(err),
@@ -233,7 +233,7 @@ func reasonOf(err error, at stage) (reason string, kind model.Kind) {
 		return v1alpha1.ReasonPolicyViolation, kind
 	case model.StateError:
 		if model.ClassOf(err) == model.ClassUser && !errors.Is(err, state.ErrNewerSchema) {
-			return v1alpha1.ReasonInputInvalid, kind // what is declared cannot be recorded
+			return v1alpha1.ReasonInputInvalid, kind // the store rejects a declared value
 		}
 		return v1alpha1.ReasonStateUnavailable, kind
 	case model.LanguageError, model.IRError, model.ArtifactError, model.CycleError, model.StackOutputCycleError,
@@ -276,7 +276,7 @@ func nodeOf(err error) string {
 	return ""
 }
 
-// steady is the outcome of a Stack whose configuration is what is recorded.
+// steady returns the outcome of a Stack whose state matches its configuration.
 func steady(resources int32, warnings []string) outcome {
 	o := outcome{
 		label: labelSteady, ready: metav1.ConditionTrue, reason: v1alpha1.ReasonApplied,
@@ -348,7 +348,7 @@ func waiting(v verdict, plan *v1alpha1.StackPlan, given, superseded string) outc
 	return o
 }
 
-// listedNames is listed, of names of others.
+// listedNames is listed for untrusted names, which it escapes.
 func listedNames(names []string) string {
 	shown := make([]string, len(names))
 	for i, name := range names {

@@ -75,7 +75,7 @@ func shownPartition(stack *v1alpha1.Stack) string {
 	return stack.Status.State.Key
 }
 
-// errElsewhere: what this Stack would make may exist, recorded in a partition that it cannot adopt.
+// errElsewhere: the Stack's resources may already exist, in a partition that it cannot adopt.
 var errElsewhere = errors.New("state of this namespace and name is recorded elsewhere")
 
 // elsewhereText says what exists, and what can be done about it.

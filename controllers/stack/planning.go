@@ -24,7 +24,7 @@ import (
 
 // planned is a plan and all that it was made from.
 type planned struct {
-	current     *state.PlanRecord // what was recorded before anything else was read
+	current     *state.PlanRecord // the current record, read before any other input
 	compilation *ir.Compilation   // nil for a destroy
 	plan        *plan.Plan
 }
@@ -73,24 +73,22 @@ func (r *Reconciler) plan(ctx context.Context, sc *scope) (*planned, error) {
 		return nil, err
 	}
 	sc.warn(pl.plan)
-	// What this engine cannot run is refused before anybody is asked to approve it.
+	// Reject an unsupported plan before anybody is asked to approve it.
 	return pl, pl.plan.Unsupported()
 }
 
-// planOf plans what brings a snapshot to what is declared.
+// planOf plans a compilation against a snapshot.
 func (r *Reconciler) planOf(ctx context.Context, sc *scope, c *ir.Compilation, snapshot *state.Snapshot) (*plan.Plan, error) {
 	return r.Engine.Plan(ctx, engine.PlanRequest{
 		Compilation: c, Snapshot: snapshot, Owner: r.ownerOf(sc), OnFailure: onFailure(sc.stack), Secrets: sc.session,
 	})
 }
 
-// maxNodes is how many resources one Stack may declare: planning keeps all of them in
-// memory, and one tenant must not take the room of the others.
+// maxNodes limits the resources of one Stack. Planning holds them all in memory, which tenants share.
 const maxNodes = 25_000
 
-// compile compiles a source, once as long as all that it depends on stays the same and what
-// it came to is remembered. The error of a configuration that cannot be compiled is as good
-// as a compilation: evaluating it again comes to the same.
+// compile compiles a source, or returns the cached result. Errors in the configuration are
+// deterministic, so they are cached too.
 func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) (*ir.Compilation, error) {
 	if sc.config.compiled != nil && sc.config.compiled.revision == from.Digest {
 		return sc.config.compiled.compilation, sc.config.compiled.err
@@ -111,7 +109,7 @@ func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) 
 			return nil, err
 		}
 		if err != nil && (ctx.Err() != nil || model.ClassOf(err) == model.ClassTransient) {
-			return nil, err // it says nothing about the configuration
+			return nil, err // not caused by the configuration, so not cached
 		}
 		c = &compiled{from.Digest, of, compilation, err}
 	}
@@ -129,9 +127,9 @@ func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) 
 	return c.compilation, nil
 }
 
-// evaluate compiles a source when it is the turn of its namespace, with little memory first,
-// and with twice as much whenever memory was what ended it: the language is pure, and most
-// configurations need little. The process takes twice what an evaluation may.
+// evaluate waits for an evaluation slot and compiles a source. Most configurations are small and the
+// language is pure, so it starts with a low memory limit and doubles it until the evaluation fits. It
+// reserves twice the limit, which is what the process really uses.
 func (r *Reconciler) evaluate(ctx context.Context, sc *scope, from *source.Tree, inputs map[string]any) (*ir.Compilation, error) {
 	leave, err := r.evaluations.Enter(ctx, sc.stack.Namespace)
 	if err != nil {
@@ -172,7 +170,7 @@ func unreadInputs(given, read map[string]any) string {
 	return "the configuration never reads what spec.inputs gives as " + listed(names)
 }
 
-// warn shows what is to be warned of with a plan, whoever made it.
+// warn rewrites a plan's warnings for tenants and adds those of the configuration.
 func (sc *scope) warn(p *plan.Plan) {
 	p.Warnings = slices.Clone(p.Warnings) // they may be those of a cached compilation
 	for i, warning := range p.Warnings {
@@ -185,7 +183,7 @@ func (sc *scope) warn(p *plan.Plan) {
 	}
 }
 
-// observe takes the counts of a snapshot over.
+// observe records the serial and the counts of a snapshot for status.
 func (sc *scope) observe(snapshot *state.Snapshot) {
 	sc.fingerprint.Serial = snapshot.Serial
 	sc.loaded = true
@@ -203,8 +201,7 @@ func (r *Reconciler) planFailed(sc *scope, err error) outcome {
 	return o
 }
 
-// record writes the plan down and returns what is recorded; a plan that is recorded
-// already costs no write.
+// record stores the plan and returns its record. It writes nothing if the plan is recorded already.
 func (r *Reconciler) record(ctx context.Context, sc *scope, pl *planned) (*state.PlanRecord, error) {
 	record, err := planstore.Record(pl.plan, sc.fingerprint.Vector, pl.current, "reconcile of generation "+strconv.FormatInt(sc.stack.Generation, 10))
 	if err != nil {
@@ -234,8 +231,8 @@ func (r *Reconciler) record(ctx context.Context, sc *scope, pl *planned) (*state
 	return recorded, nil
 }
 
-// takeOver ends the run that a dead operator left behind: whoever gets the lock knows
-// that nobody works under the old epoch any more. A run that lives keeps it.
+// takeOver ends the run of a dead operator by acquiring and releasing its lock, which fences the old
+// epoch. It fails if the run is still alive.
 func (r *Reconciler) takeOver(ctx context.Context, sc *scope) error {
 	handle, err := r.Leases.For(sc.key(), sc.partition()).Acquire(ctx)
 	if err != nil {
@@ -260,8 +257,7 @@ func stackNames(c *ir.Compilation) []string {
 	return slices.Sorted(maps.Keys(names))
 }
 
-// idle is the outcome of a plan with nothing to do. A plan that waited so far is not to
-// be read as waiting any more.
+// idle returns the outcome of an empty plan, and stops showing an earlier plan as pending.
 func (r *Reconciler) idle(ctx context.Context, sc *scope, pl *planned, record *state.PlanRecord) outcome {
 	o := sc.unlessSecretsMissing(steady(sc.found.state.Resources, sc.config.warnings))
 	r.markApplied(ctx, sc, pl.plan)
@@ -275,7 +271,7 @@ func (r *Reconciler) idle(ctx context.Context, sc *scope, pl *planned, record *s
 	}
 	r.publishView(ctx, sc, planview.View{Digest: digest, Plan: pl.plan})
 	if record.Status == state.PlanApplied && record.ChangesetDigest == waited {
-		// It was applied, by an operator that died before it could say so.
+		// The plan was applied, but the operator died before it wrote status.
 		sc.found.plan = planStatus(record, v1alpha1.PlanApplied)
 		sc.found.lastApplied = appliedStatus(record, metav1.NewTime(record.Updated), sc.found.state.Serial)
 		return o
@@ -296,8 +292,8 @@ func (r *Reconciler) wait(ctx context.Context, sc *scope, pl *planned, record *s
 	return o.withSuffix("; " + sc.howToRead())
 }
 
-// supersededInStatus is the digest of a superseded plan that status tells of: the same plan
-// waits in its place under the same void approval.
+// supersededInStatus returns the digest of the superseded plan that status already reports, as long as
+// the same replacement plan and the same void approval are in place.
 func supersededInStatus(was *v1alpha1.StackStatus, given, digest string) string {
 	if awaited(was) == digest && given != digest && given == was.LastHandledApproval && readyReason(was) == v1alpha1.ReasonPlanDrifted {
 		return given

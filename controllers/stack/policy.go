@@ -17,8 +17,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// violates is the outcome of a plan that a mandatory policy objects to: it is shown whole,
-// and waits for another configuration (PL-13).
+// violates returns the outcome of a plan that a mandatory policy blocks. The whole plan is published,
+// and the Stack stalls until its configuration changes (PL-13).
 func (r *Reconciler) violates(ctx context.Context, sc *scope, pl *planned, record *state.PlanRecord) outcome {
 	r.publishView(ctx, sc, planview.View{Digest: record.ChangesetDigest, Plan: pl.plan, Waiting: true})
 	sc.found.plan = planStatus(record, v1alpha1.PlanBlocked)

@@ -25,10 +25,9 @@ import (
 
 // Folders are the folders of local files, one per partition, by namespace.
 type Folders interface {
-	// Each tells of every folder and when it changed last, until it is told to stop.
+	// Each visits every folder with its modification time, until the callback returns an error.
 	Each(ctx context.Context, tell func(namespace, partition string, changed time.Time) error) error
-	// Remove deletes one with all that is in it; one that is not there is a success with
-	// nothing removed.
+	// Remove deletes a folder recursively. A missing folder is not an error.
 	Remove(ctx context.Context, namespace, partition string) (files int, bytes int64, err error)
 }
 
@@ -41,13 +40,13 @@ func (noFolders) Remove(context.Context, string, string) (int, int64, error)    
 // maxPurged bounds the partitions of one request.
 const maxPurged = 32
 
-// listRequest asks for the orphans of the namespace instead; what follows it makes a request
-// a new one.
+// listRequest is the purge value that lists the namespace's orphans. A suffix after a colon makes it a
+// new request.
 const listRequest = "list"
 
-// purge does what the annotation asks, once. It has nothing to do with how the Stack itself
-// is, and does not keep it from its work: what could not be finished is tried again, and
-// what was answered is not answered again while the echo of the request is missing.
+// purge handles the purge annotation. It is independent of the Stack's own state and never blocks its
+// reconcile. Parts that failed are retried; parts that were answered are not repeated, even before the
+// request is echoed.
 func (r *Reconciler) purge(ctx context.Context, sc *scope, req request.Request) error {
 	asked, token := req.Value, req.Token
 	subject := string(sc.stack.UID) + "/" + token
@@ -90,22 +89,21 @@ func (r *Reconciler) purge(ctx context.Context, sc *scope, req request.Request) 
 		return unfinished
 	}
 	sc.found.purge = token
-	r.cache.seen.Forget(sc.key()) // what it waits for may have come
+	r.cache.seen.Forget(sc.key()) // the purge may have unblocked this Stack
 	if progress, _ := r.cache.purged.Get(sc.key()); progress.refused {
 		return model.Errorf(model.StateError, model.ClassUser, "not every partition was purged; see the PurgeRefused events")
 	}
 	return nil
 }
 
-// emitPurge emits an event about one partition. Events that are alike but for their note
-// become a series that keeps the first note, so the Stack that is gone is related to it.
+// emitPurge emits an Event about one partition. The recorder merges Events that differ only in their
+// note, so the partition is passed as the related object to keep them apart.
 func (r *Reconciler) emitPurge(stack *v1alpha1.Stack, id string, n *notice.Notice) {
 	gone := &v1alpha1.Stack{ObjectMeta: metav1.ObjectMeta{Namespace: stack.Namespace, UID: types.UID(clip.To(id, 64))}}
 	n.Emit(r.Events, stack, gone)
 }
 
-// purgeAsked purges one partition of a namespace by request and says what went. A user
-// error says why it is not purged.
+// purgeAsked purges one requested partition and describes what was deleted. A refusal is a user error.
 func (r *Reconciler) purgeAsked(ctx context.Context, namespace, id string) (string, error) {
 	if parsed, err := uuid.Parse(id); err != nil || parsed.String() != id {
 		return "", model.Errorf(model.StateError, model.ClassUser, "'%s' is not the id of a partition, a UUID in full", clip.To(id, 64))
@@ -158,9 +156,8 @@ func (r *Reconciler) purgeFolder(ctx context.Context, namespace, id string) (str
 	return fmt.Sprintf("purged the folder %s, which no partition is recorded for: %s", id, filesText(files, bytes)), nil
 }
 
-// purgePartition deletes all that an ended partition left: the Lease, the folder, then the record.
-// Whatever is interrupted in between is begun again from what is left, since the record, by
-// which it is found, goes last.
+// purgePartition deletes an ended partition's Lease, folder and record. The record goes last, so that
+// an interrupted purge is found and resumed.
 func (r *Reconciler) purgePartition(ctx context.Context, p *state.Partition) (string, error) {
 	switch begun, err := r.Store.BeginPurge(ctx, p.ID, p.Serial); {
 	case err != nil:
@@ -199,7 +196,7 @@ func filesText(files int, bytes int64) string {
 	return fmt.Sprintf("%s of %d bytes deleted", counted(files, "file"), bytes)
 }
 
-// orphansText lists what nobody owns in a namespace.
+// orphansText lists the orphaned partitions of a namespace.
 func (r *Reconciler) orphansText(ctx context.Context, namespace string) string {
 	const most = 8
 	orphans, err := r.Store.Orphans(ctx, namespace, most+1)

@@ -114,8 +114,7 @@ func (f brokenFolders) Remove(ctx context.Context, namespace, partition string) 
 	return f.Folders.Remove(ctx, namespace, partition)
 }
 
-// A purge that fails half-way keeps the record, by which it is found again, and nobody from
-// work.
+// A purge that fails halfway keeps the record for the retry, and does not block the Stack.
 func TestPurgeThatFailsIsTriedAgain(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -199,8 +198,7 @@ func (s *purgedStore) Orphans(context.Context, string, int) ([]state.Partition, 
 	return nil, nil
 }
 
-// What was answered of a request is not answered again, be it that its echo could not be
-// written or that another part of it has to be tried again.
+// An answered part of a request is not repeated after a failed echo or a failure of another part.
 func TestPurgeIsAnsweredOnce(t *testing.T) {
 	store := &purgedStore{namespace: "team-a", gone: uuid.NewString(), other: uuid.NewString()}
 	many := strings.Repeat("x,", maxPurged) + "x"

@@ -19,7 +19,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/fairqueue"
 )
 
-// newQueue makes the queue of so many workers: namespaces share them.
+// newQueue returns the constructor of the work queue, which shares the workers between namespaces.
 func (r *Reconciler) newQueue(workers int) func(string, workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
 	return func(_ string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
 		q := fairqueue.New(fairqueue.Options[reconcile.Request]{
@@ -31,7 +31,7 @@ func (r *Reconciler) newQueue(workers int) func(string, workqueue.TypedRateLimit
 	}
 }
 
-// stackEvents queues a Stack for what happened to it, in the class of who waits for it.
+// stackEvents enqueues Stacks with a priority that depends on the event.
 func (r *Reconciler) stackEvents() handler.Funcs {
 	return handler.Funcs{
 		CreateFunc: func(_ context.Context, e event.CreateEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
@@ -47,7 +47,7 @@ func (r *Reconciler) stackEvents() handler.Funcs {
 			}
 		},
 		DeleteFunc: func(ctx context.Context, e event.DeleteEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-			enqueue(queue, fairqueue.Retry, e.Object) // it is only forgotten
+			enqueue(queue, fairqueue.Retry, e.Object) // only cleanup is left
 			r.stopRun(client.ObjectKeyFromObject(e.Object), e.Object.GetUID())
 			r.wakeConflicting(ctx, e, queue)
 		},
@@ -63,8 +63,8 @@ func enqueue(queue workqueue.TypedRateLimitingInterface[reconcile.Request], clas
 	queue.Add(request)
 }
 
-// updateClass is what an update of a Stack asks for, if it does. The operator's own writes, to
-// status and to the finalizer, ask for nothing (operator.md 4, case 31).
+// updateClass returns the queue class of an update, and whether it needs a reconcile at all. The
+// operator's own writes to status and the finalizer do not (operator.md 4, case 31).
 func (r *Reconciler) updateClass(was, is metav1.Object) (class fairqueue.Class, ok bool) {
 	if was.GetGeneration() != is.GetGeneration() || was.GetUID() != is.GetUID() || was.GetDeletionTimestamp().IsZero() != is.GetDeletionTimestamp().IsZero() {
 		return fairqueue.Edit, true
@@ -76,15 +76,15 @@ func (r *Reconciler) updateClass(was, is metav1.Object) (class fairqueue.Class, 
 	return class, ok
 }
 
-// lostFinalizer reports whether somebody took the finalizer away from a Stack that is not
-// being deleted. It is put back: without it, what the Stack made would be lost with it.
+// lostFinalizer reports whether the finalizer was removed from a Stack that is not being deleted. It
+// must be restored, or a deletion would lose track of the resources.
 func lostFinalizer(was, is metav1.Object) bool {
 	return slices.Contains(was.GetFinalizers(), v1alpha1.Finalizer) && !slices.Contains(is.GetFinalizers(), v1alpha1.Finalizer) &&
 		is.GetDeletionTimestamp().IsZero()
 }
 
-// startupClass is what was asked for while no operator looked, as far as a Stack's status tells:
-// after a start, those whose user waits come first (operator.md 4, case 34).
+// startupClass returns the queue class of a Stack in the initial list. Stacks with unhandled edits or
+// requests come first (operator.md 4, case 34).
 func (r *Reconciler) startupClass(s *v1alpha1.Stack) fairqueue.Class {
 	if !s.DeletionTimestamp.IsZero() || s.Generation != s.Status.ObservedGeneration {
 		return fairqueue.Edit
@@ -93,9 +93,10 @@ func (r *Reconciler) startupClass(s *v1alpha1.Stack) fairqueue.Class {
 	return r.requests.Urgency(sc, sc.requests, s.Status.Requests)
 }
 
-// queueMetrics tell how long Stacks wait for a worker, by class alone: namespaces are many.
+// queueMetrics reports how long Stacks wait for a worker. It has no namespace label, to bound
+// cardinality.
 type queueMetrics struct {
-	queue          atomic.Pointer[fairqueue.Queue[reconcile.Request]] // nil before the operator works
+	queue          atomic.Pointer[fairqueue.Queue[reconcile.Request]] // nil until the controller starts
 	waits          *prometheus.HistogramVec
 	depth, longest *prometheus.Desc
 }
@@ -116,14 +117,14 @@ func (m *queueMetrics) waited(class fairqueue.Class, d time.Duration) {
 	m.waits.WithLabelValues(class.String()).Observe(d.Seconds())
 }
 
-// Describe is for prometheus.
+// Describe implements prometheus.Collector.
 func (m *queueMetrics) Describe(ch chan<- *prometheus.Desc) {
 	m.waits.Describe(ch)
 	ch <- m.depth
 	ch <- m.longest
 }
 
-// Collect is for prometheus.
+// Collect implements prometheus.Collector.
 func (m *queueMetrics) Collect(ch chan<- prometheus.Metric) {
 	m.waits.Collect(ch)
 	q := m.queue.Load()

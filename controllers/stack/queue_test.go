@@ -16,7 +16,7 @@ import (
 // none is the class of what does not wake a Stack.
 const none = fairqueue.Class(-1)
 
-// Case 31: what the operator writes itself must not wake it; what does goes by who waits.
+// Case 31: the operator's own writes enqueue nothing; other updates are enqueued by urgency.
 func TestWanted(t *testing.T) {
 	now := metav1.Now()
 	cases := []struct {
@@ -83,7 +83,7 @@ func TestLostFinalizer(t *testing.T) {
 	}
 }
 
-// After a start, what is left to do for somebody comes before what is only looked at again.
+// At startup, unhandled edits and requests come before resyncs.
 func TestLeftOf(t *testing.T) {
 	now := metav1.Now()
 	cases := []struct {

@@ -47,7 +47,7 @@ import (
 // +kubebuilder:rbac:groups="",namespace=atlantide-system,resources=secrets,verbs=create
 // +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=get;impersonate
 
-// Reconciler brings Stacks to what they declare.
+// Reconciler reconciles Stacks.
 type Reconciler struct {
 	Client client.Client // reads from the cache
 	Live   client.Reader // reads from the API server
@@ -68,9 +68,9 @@ type Reconciler struct {
 	Credentials credentials.Broker
 
 	Folders Folders // nil = there are none
-	// Retention is after how long orphans are purged by themselves; 0 = never.
+	// Retention is the age at which orphans are purged; 0 = never.
 	Retention time.Duration
-	// RunRetention is after how long the log of a run is deleted; 0 = only when there are too many.
+	// RunRetention is the age at which run logs are deleted; 0 = only when there are too many.
 	RunRetention time.Duration
 
 	Metrics *Metrics
@@ -79,8 +79,7 @@ type Reconciler struct {
 	// Memory is how many bytes the values of an evaluation may take; 0 takes the
 	// engine's default.
 	Memory int64
-	// MemoryTotal is how many bytes the work on all Stacks may take together; 0 counts
-	// nothing.
+	// MemoryTotal is the memory budget of all Stacks together, in bytes; 0 = unlimited.
 	MemoryTotal int64
 	Now         func() time.Time
 	// Clock drives the timeout and the progress reports of runs.
@@ -95,7 +94,7 @@ type Reconciler struct {
 	runner       *runner.Runner[*run]
 	requests     request.Table[*scope]
 	compilations *compileCache
-	evaluations  *fairqueue.Gate // takes all of a processor, so that no more are let in than there are
+	evaluations  *fairqueue.Gate // evaluations are CPU-bound: one per processor
 	memoryPool   *memoryPool
 }
 
@@ -107,7 +106,7 @@ type Engine interface {
 	PlanDestroy(ctx context.Context, request engine.PlanDestroyRequest) (*plan.Plan, error)
 	Destroy(ctx context.Context, request engine.DestroyRequest) (*engine.Result, error)
 	Refresh(ctx context.Context, request engine.RefreshRequest) (*apply.Drift, error)
-	// Unchanged reports whether a mark that Remember left says that all is applied.
+	// Unchanged reports whether the mark written by Remember shows that everything is applied.
 	Unchanged(ctx context.Context, request engine.UnchangedRequest) (serial int64, unchanged bool, err error)
 	Remember(ctx context.Context, partition string, store state.Marks, owner model.Owner, p *plan.Plan) error
 }
@@ -125,13 +124,13 @@ type Leases interface {
 
 // Secrets are the Secrets of Stacks and the operator's own keys.
 type Secrets interface {
-	// Open begins what one reconcile of a Stack sees of them.
+	// Open starts the secrets session of one reconcile.
 	Open(ctx context.Context, stack *v1alpha1.Stack, partition string) (*secrets.Session, error)
 	// Check reads the operator's keys and reports whether they are usable.
 	Check(ctx context.Context) error
 }
 
-// New completes a Reconciler: what is nil or zero of it takes the ordinary value.
+// New initializes a Reconciler and fills in defaults for its zero fields.
 func New(r Reconciler) *Reconciler {
 	if r.Clock == nil {
 		r.Clock = clock.RealClock{}
@@ -204,8 +203,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (ctrl
 	return r.finish(ctx, sc, o)
 }
 
-// steps is the order of a reconcile (operator.md 1.8). Each step that returns says why
-// nothing after it may happen.
+// steps runs the steps of a reconcile in order (operator.md 1.8).
 func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	r.reportMalformedApproval(sc)
 	// Requests work on a deleted or suspended Stack too: its lock may be what is in the way.
@@ -218,7 +216,7 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	if !sc.stack.DeletionTimestamp.IsZero() {
 		return r.delete(ctx, sc)
 	}
-	// Without the finalizer nothing may be made: it would be lost.
+	// Add the finalizer before creating anything, or a deletion could leak resources.
 	if err := r.addFinalizer(ctx, sc); err != nil {
 		return patchFailed(err, stagePlan)
 	}
@@ -227,15 +225,15 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 		return r.suspended(ctx, sc)
 	}
 	sc.found.request = sc.requests[v1alpha1.RequestReconcile].Token
-	// What did not move since it was last looked at needs no second look.
+	// Fast path: no input changed since the last reconcile.
 	if o, done := r.unchanged(ctx, sc); done {
 		return o
 	}
-	// What comes now takes memory, which others may be using.
+	// The remaining steps need memory from the shared budget.
 	if err := r.reserveMemory(ctx, sc); err != nil {
 		return errorOutcome(err, stagePlan)
 	}
-	// Neither does what another process is known to have found applied.
+	// Fast path after a restart: an earlier process marked this configuration as applied.
 	if o, done := r.steadyAfterRestart(ctx, sc); done {
 		return o
 	}
@@ -244,29 +242,29 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 		return r.withoutPlan(ctx, sc, r.planFailed(sc, err))
 	}
 	r.voidRedirectedApproval(sc, pl)
-	// That an approval was used outlives the record that shows it.
+	// Persist that the approval was used, before the record that proves it is replaced.
 	if err := r.echoUsed(ctx, sc); err != nil {
 		return patchFailed(err, stagePlan)
 	}
-	// What is planned is recorded before it is shown or decided on (O-1).
+	// Record the plan before it is shown or judged (O-1).
 	record, err := r.record(ctx, sc, pl)
 	if err != nil {
 		return r.withoutPlan(ctx, sc, errorOutcome(err, stagePlan))
 	}
-	// A run that only brings rows in line has an empty changeset: there is nothing to approve.
+	// A run that only updates state rows has an empty changeset, so there is nothing to approve.
 	needed := pl.plan.HasChanges() && approvalNeeded(requiredApproval(sc.stack), record.Summary.Destructive, false)
 	v := r.judge(sc, needed, pl.current, record)
 	if record.Status != state.PlanPlanned {
 		return r.idle(ctx, sc, pl, record)
 	}
-	// What a mandatory policy objects to is shown, and no approval lets it run.
+	// No approval overrides a mandatory policy.
 	if pl.plan.Blocked {
 		return r.violates(ctx, sc, pl, record)
 	}
 	if !v.mayRun() {
 		return r.wait(ctx, sc, pl, record, v)
 	}
-	// What was cancelled is not begun again by itself.
+	// Cancelled work does not restart by itself.
 	if v != verdictApproved && staysCancelled(&sc.was, sc.stack.Generation, sc.found) {
 		return stillCancelled(&sc.was)
 	}
@@ -276,8 +274,8 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	return r.apply(ctx, sc, pl, record, v)
 }
 
-// judge asks for the verdict on the recorded plan. What it means for the approval
-// stands whatever comes next: the plan is the current one.
+// judge returns the approval verdict on the recorded plan. Its effect on the approval goes into status
+// even if a later step fails, because the plan is now current.
 func (r *Reconciler) judge(sc *scope, needed bool, previous, record *state.PlanRecord) verdict {
 	a := approval{
 		given: sc.approval, handled: sc.stack.Status.LastHandledApproval, pending: lastPending(&sc.stack.Status, previous),
@@ -293,8 +291,8 @@ func (r *Reconciler) judge(sc *scope, needed bool, previous, record *state.PlanR
 	return v
 }
 
-// echoUsed writes the echo of an approval that a run was started under, when only the
-// record of that run says so: the next record takes its place.
+// echoUsed writes status.lastHandledApproval if only the plan record, which is about to be replaced,
+// shows that the approval was used.
 func (r *Reconciler) echoUsed(ctx context.Context, sc *scope) error {
 	if !sc.approvalUsed || sc.stack.Status.LastHandledApproval == sc.approval {
 		return nil
@@ -313,8 +311,8 @@ func (r *Reconciler) addFinalizer(ctx context.Context, sc *scope) error {
 	return r.Client.Patch(ctx, sc.stack, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 }
 
-// suspended shows the suspension in status and clears the lock of a run that died;
-// one event tells once per process.
+// suspended shows the suspension in status and clears the lock of a dead run. Its Event is emitted
+// once per process and generation.
 func (r *Reconciler) suspended(ctx context.Context, sc *scope) outcome {
 	sc.found.suspended = true
 	o := outcome{label: labelSuspended, keepConditions: true, concluded: concludedSuspended}
@@ -328,7 +326,7 @@ func (r *Reconciler) suspended(ctx context.Context, sc *scope) outcome {
 	if found {
 		err = r.takeOver(ctx, sc)
 	}
-	if err != nil { // it lives, or nobody knows yet
+	if err != nil { // the run may still be alive
 		o.requeue, o.concluded = retry.Poll, 0
 		return o
 	}
@@ -336,15 +334,15 @@ func (r *Reconciler) suspended(ctx context.Context, sc *scope) outcome {
 	return o
 }
 
-// fingerprintOf is what this reconcile saw, with how it ended and what it wrote.
+// fingerprintOf returns this reconcile's inputs, conclusion and status hash.
 func (sc *scope) fingerprintOf(c conclusion) fingerprint {
 	f := sc.fingerprint
 	f.concluded, f.status = c, statusHash(&sc.stack.Status)
 	return f
 }
 
-// unchanged is the fast path: if all that an outcome depends on is as it was, the
-// outcome is. It costs one indexed query, and a request is answered by its echo.
+// unchanged is the fast path: if no input changed, the last outcome still holds. It costs one indexed
+// query, and a reconcile request is only echoed.
 func (r *Reconciler) unchanged(ctx context.Context, sc *scope) (outcome, bool) {
 	seen, ok := r.cache.seen.Get(sc.key())
 	switch {

@@ -23,16 +23,16 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// surveyTimeout bounds the reads of a survey; the run behind it does not wait for ever.
+// surveyTimeout bounds a survey, which delays the run.
 const surveyTimeout = 5 * time.Minute
 
-// survey reads, under a lock that was taken over, what a run that never gave it back has
-// left, and tells of it before anything is changed (LS-17). It changes nothing, and no run
-// depends on it: what could not be read is part of what is told.
+// survey runs after a lock takeover. It compares the state that the dead run left with the real
+// resources, and reports the result before anything is changed (LS-17). It is read-only and never
+// fails a run: read errors become part of the report.
 func (r *Reconciler) survey(ctx context.Context, sc *scope, handle lease.Handle, from string) {
 	ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
 	defer cancel()
-	go func() { // a survey of somebody else's Stack is of no use
+	go func() { // stop if the lock is lost
 		select {
 		case <-handle.Lost():
 			cancel()
@@ -58,8 +58,8 @@ func (r *Reconciler) survey(ctx context.Context, sc *scope, handle lease.Handle,
 	r.emit(sc.stack, notice.Warning(v1alpha1.EventTakenOver, "Apply", sc.survey))
 }
 
-// leftBehind says what was in flight when a run ended without a word, and what in the
-// world is not as it was recorded.
+// leftBehind lists the resources that were in flight when a run died, and those that differ from their
+// state.
 func leftBehind(recorded *state.Snapshot, found *apply.Drift, err error) string {
 	unfinished := apply.InFlight(recorded)
 	var differ, drifted, missing []string
@@ -99,17 +99,17 @@ func leftBehind(recorded *state.Snapshot, found *apply.Drift, err error) string 
 	return strings.Join(parts, "; ")
 }
 
-// lateTimeout bounds the telling of what may have been written late.
+// lateTimeout bounds the creation of the LateWrite Event.
 const lateTimeout = 5 * time.Second
 
-// lockLost reports whether a run ended with its lock.
+// lockLost reports whether a run lost its lock.
 func lockLost(err error, report *apply.Report) bool {
 	return model.IsKind(err, model.LeaseLostError) || model.IsKind(err, model.FencedWriteError) || len(report.Late) > 0
 }
 
-// reportLateWrites announces what a run may have changed after it had lost its lock. Nobody else
-// knows of it: who holds the lock now may have looked before. The Event is written at once,
-// since a process that was stopped for so long is likely to end.
+// reportLateWrites reports the resources that a run may have changed after it lost its lock. The new
+// holder may have surveyed them too early to notice. The Event is created synchronously, because a
+// process that was paused for so long is likely to exit.
 func (r *Reconciler) reportLateWrites(ctx context.Context, n *run, result *engine.Result, runErr error) {
 	if result == nil || result.Report == nil || !lockLost(runErr, result.Report) {
 		return
@@ -139,22 +139,20 @@ func (r *Reconciler) reportLateWrites(ctx context.Context, n *run, result *engin
 	}
 }
 
-// eventPrefix is what the name of an event about a Stack begins with. The API server takes
-// no prefix that is no name itself, and adds to it.
+// eventPrefix returns the generateName of an Event about a Stack. It must be a valid name itself and
+// leave room for the suffix.
 func eventPrefix(stack string) string {
 	const longest = 200
 	return strings.TrimRight(stack[:min(len(stack), longest)], "-.") + "-"
 }
 
-// lateNote names as many of the resources as a note has room for: nothing else tells of
-// them.
+// lateNote names as many resources as fit into an Event, since status does not show them.
 func lateNote(late []string) string {
 	const before, behind = "a run lost its lock while it worked, and may have written over what the next one made: ", "; compare them with what they should be"
 	return before + fittingNames(late, clip.MaxMessage-len(before)-len(behind)) + behind
 }
 
-// fittingNames names as many of a set as fit into so many bytes, one at least, and counts
-// the rest.
+// fittingNames lists as many names as fit into limit bytes, at least one, and counts the rest.
 func fittingNames(names []string, limit int) string {
 	rest := func(n int) string {
 		if n == 0 {
@@ -178,15 +176,14 @@ func fittingNames(names []string, limit int) string {
 	return text
 }
 
-// Under a lock an API server that is away is waited for: the lock itself ends when it is
-// away for too long.
+// Under the lock, reads from the API server are retried. The lock's expiry bounds the retries.
 const (
-	headTimeout = 5 * time.Second // of one try
-	headDelay   = time.Second     // between two
+	headTimeout = 5 * time.Second // per attempt
+	headDelay   = time.Second     // between attempts
 )
 
-// checkHeadLocked is checkHead under the lock. A head that cannot be read refuses (AP-15),
-// but not before the lock is lost: an outage that a renewal survives ends no run.
+// checkHeadLocked is checkHead with retries. An unreadable head stops the run (AP-15), but only once
+// the lock is lost, so a run survives any outage that its Lease does.
 func (r *Reconciler) checkHeadLocked(ctx context.Context, n *run) error {
 	for {
 		try, cancel := context.WithTimeout(ctx, headTimeout)
@@ -209,8 +206,8 @@ func (r *Reconciler) checkHeadLocked(ctx context.Context, n *run) error {
 	}
 }
 
-// orInterrupted is the error of a gate that could not look. If the run was told to end, that
-// is why: who ends it would otherwise find a failure, and not a run that is handed over.
+// orInterrupted turns a gate's read error into an interruption if ctx has ended. A handover would
+// otherwise be reported as a failure.
 func orInterrupted(ctx context.Context, err error) error {
 	if ctx.Err() == nil || model.ClassOf(err) == model.ClassUser || model.IsKind(err, model.PlanDriftError) ||
 		model.IsKind(err, model.LeaseLostError) || model.IsKind(err, model.FencedWriteError) {

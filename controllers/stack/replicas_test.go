@@ -144,7 +144,7 @@ func TestTakeOverFromTheDead(t *testing.T) {
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	l.Expect(moved).To(gomega.BeTrue())
 
-	// What the dead left is looked at, and told of, before anything is changed (LS-17).
+	// The dead run's state is surveyed and reported before anything is changed (LS-17).
 	receipt := filepath.Join(l.dataRoot, s.Namespace, l.partitionID(s), "out", "receipt.txt")
 	l.Expect(os.WriteFile(receipt, []byte("half of i"), 0o600)).To(gomega.Succeed())
 

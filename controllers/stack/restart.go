@@ -12,10 +12,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 )
 
-// steadyAfterRestart is the first look of a process at a Stack that status shows as steady: one
-// compile and one indexed query tell whether it still is, with no state read and no plan
-// made. Whatever is not certain is planned, which finds everything else and says what is
-// wrong; so is every Stack that reads secrets or data, which the mark is never set for.
+// steadyAfterRestart is the fast path for a process's first reconcile of a steady Stack. One compile
+// and one indexed query confirm it, without loading state or planning. In any doubt the Stack is
+// planned normally. So is a Stack that reads secrets or data, which is never marked.
 func (r *Reconciler) steadyAfterRestart(ctx context.Context, sc *scope) (outcome, bool) {
 	if !r.cache.firstVisit(sc.key()) || !sc.statusIsSteady() {
 		return outcome{}, false
@@ -27,8 +26,7 @@ func (r *Reconciler) steadyAfterRestart(ctx context.Context, sc *scope) (outcome
 	if err != nil {
 		return outcome{}, false
 	}
-	// The artifact with its revision, and the generation, are the head that was planned and
-	// recorded before status said so.
+	// The artifact, revision and generation in status identify the head that was last recorded.
 	if len(sc.config.warnings) > 0 || artifactOf(sc.fingerprint.Head) != *sc.stack.Status.Artifact {
 		return outcome{}, false
 	}
@@ -42,8 +40,8 @@ func (r *Reconciler) steadyAfterRestart(ctx context.Context, sc *scope) (outcome
 	return steady(sc.stack.Status.State.Resources, nil), true
 }
 
-// statusIsSteady reports whether status shows this generation as applied, with no run, no plan
-// and no approval that anything may still come of.
+// statusIsSteady reports whether status shows this generation as applied, with no run, plan or
+// approval pending.
 func (sc *scope) statusIsSteady() bool {
 	status := &sc.stack.Status
 	return meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionReady) && readyReason(status) == v1alpha1.ReasonApplied &&
@@ -52,16 +50,15 @@ func (sc *scope) statusIsSteady() bool {
 		status.LastHandledApproval == sc.approval && status.EarlyApproval == nil
 }
 
-// markApplied leaves for the next process what a plan with nothing to do found out. Without it that
-// one plans once more.
+// markApplied records that the plan was empty, which saves the next process one plan.
 func (r *Reconciler) markApplied(ctx context.Context, sc *scope, p *plan.Plan) {
 	if err := r.Engine.Remember(ctx, sc.partition(), r.Store, r.markOwner(sc), p); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot mark what is recorded as applied")
 	}
 }
 
-// markOwner ties a mark to the Stack's UID in place of the partition, on which it lies anyway: a
-// status that was copied to another object must not find it.
+// markOwner binds a mark to the Stack's UID instead of the partition, which stores the mark anyway. An
+// object with a copied status must not match it.
 func (r *Reconciler) markOwner(sc *scope) model.Owner {
 	owner := r.ownerOf(sc)
 	owner.Partition = string(sc.stack.UID)

@@ -14,7 +14,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// What an operator that starts cannot be certain of is planned, whatever was applied before.
+// After a restart, a Stack is planned unless it is certainly steady.
 func TestRestartPlansWhatIsNotCertain(t *testing.T) {
 	t.Parallel()
 	fromMap := func(s *v1alpha1.Stack) {
@@ -83,7 +83,7 @@ func TestRestartPlansWhatIsNotCertain(t *testing.T) {
 	}
 }
 
-// What status shows is as good as steady only if nothing may come of it any more.
+// A status is steady only if nothing is pending.
 func TestSaidSteady(t *testing.T) {
 	for _, c := range []struct {
 		reason string

@@ -83,8 +83,8 @@ type run struct {
 	started   bool         // the record says Applying
 	phase     apply.Phase  // the last that began; "" = none
 	interrupt context.CancelCauseFunc
-	ended     func() error    // why it was told to end; nil = it was not
-	after     *state.Snapshot // what is recorded at its end; nil = not known
+	ended     func() error    // cause of the interruption, or nil
+	after     *state.Snapshot // state after the run; nil if it could not be read
 
 	// retryLock repeats the change of status that publishLock could not write; nil if it could.
 	retryLock atomic.Pointer[func(*v1alpha1.StackStatus)]
@@ -126,8 +126,8 @@ func (r *Reconciler) placeOf(n *run) engine.Place {
 	return engine.Place{Partition: n.scope.partition(), Store: r.Store.UnderPlan(n.record.ID, n.record.Hash), Locker: n.lock, Secrets: n.scope.secrets()}
 }
 
-// publishLock shows the lock in status, with the plan that is about to run and what a run
-// before it left. If that fails, the run goes on and its progress reports retry.
+// publishLock writes the lock, the plan and any takeover survey to status. If that fails, the run
+// continues and its progress reports retry.
 func (r *Reconciler) publishLock(ctx context.Context, n *run, fence model.Fence) {
 	sc := n.scope
 	n.epoch.Store(fence.Epoch)
@@ -195,9 +195,8 @@ func (n *run) gate(r *Reconciler) func(context.Context, apply.Phase, *plan.Plan)
 	}
 }
 
-// recordResult writes down what became of the plan, reads the state once more, both
-// under the lock, and gives the lock back. What fails of that changes nothing of what
-// the run did: it is logged, and the next reconcile looks at everything again.
+// recordResult stores the plan's result, reloads the state and then releases the lock. Failures here
+// do not change the run's outcome: they are logged, and the next reconcile skips the fast path.
 func (r *Reconciler) recordResult(ctx context.Context, n *run, result *engine.Result, runErr error) {
 	ctx, cancel := context.WithTimeout(detached(ctx), recordTimeout)
 	defer cancel()
@@ -221,7 +220,7 @@ func (r *Reconciler) recordResult(ctx context.Context, n *run, result *engine.Re
 		note("record the plan", err)
 		r.logEnd(ctx, n, runErr)
 	}
-	going := n.operation == operationDestroy && runErr == nil // and its view with it
+	going := n.operation == operationDestroy && runErr == nil // the view is deleted with the Stack
 	if n.started && result != nil && result.Plan != nil && !going {
 		view := planview.View{Digest: n.record.ChangesetDigest, Plan: result.Plan, Report: result.Report}
 		if runErr != nil {
@@ -230,7 +229,7 @@ func (r *Reconciler) recordResult(ctx context.Context, n *run, result *engine.Re
 		sc.warn(view.Plan)
 		r.publishView(ctx, sc, view)
 	}
-	// What was planned makes room for what is recorded now.
+	// Free the plan before the state is loaded again.
 	if result != nil {
 		result.Plan = nil
 	}
@@ -251,12 +250,12 @@ func (r *Reconciler) recordResult(ctx context.Context, n *run, result *engine.Re
 	}
 }
 
-// used reports whether the approval that is there was for this plan and is used up.
+// used reports whether this run consumed the current approval.
 func (n *run) used(runErr error) bool {
 	return n.scope.approval == n.record.ChangesetDigest && (n.started || runErr == nil)
 }
 
-// resourcesAfter is how many resources a plan leaves when all of it was done.
+// resourcesAfter returns the number of resources after a plan is fully applied.
 func resourcesAfter(s state.PlanSummary) int32 {
 	return int32(min(s.Create+s.Update+s.Replace+s.StateOnly+s.Unchanged, 1<<30))
 }

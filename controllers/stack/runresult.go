@@ -20,23 +20,23 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
-// runSucceeded is the outcome of a run that did all of its plan. It makes the Stack steady
-// only if a plan of what is recorded now finds nothing more: what the run put off, and what
-// follows from what it made (DF-13), is another plan's, which people see before it runs.
+// runSucceeded returns the outcome of a run that completed its plan. The Stack is steady only if
+// planning again finds nothing. Deferred changes and follow-up changes (DF-13) go into a new plan,
+// which is shown before it runs.
 func (r *Reconciler) runSucceeded(ctx context.Context, n *run, result *engine.Result) outcome {
 	sc := n.scope
 	left, known := r.remaining(ctx, n, result)
 	if !known || len(left) > 0 {
 		return unfinished(sc.found.plan.Text, left)
 	}
-	if sc.session.Unresolved() != nil { // perhaps the secret of a node that is gone now: the next plan tells
+	if sc.session.Unresolved() != nil { // the secret may belong to a deleted node; the next plan decides
 		return unfinished(sc.found.plan.Text, nil)
 	}
 	return applied(sc.found.state.Resources, sc.config.warnings, sc.found.plan.Text)
 }
 
-// remaining names what a plan after a run would do, from what the run saw of source and
-// secrets, with why the run did not. When it is not known, the next reconcile says why.
+// remaining plans again with the run's source and secrets, and lists the pending changes with the
+// reason for any deferral. If known is false, the next reconcile reports the error.
 func (r *Reconciler) remaining(ctx context.Context, n *run, result *engine.Result) (left []string, known bool) {
 	if n.after == nil {
 		return nil, false
@@ -68,9 +68,8 @@ func (r *Reconciler) remaining(ctx context.Context, n *run, result *engine.Resul
 	return left, true
 }
 
-// unfinished is the outcome of a run that did all of its plan and after which more is to be
-// done, or may be: that is planned at once. It counts as a try that failed, so that what
-// never comes to rest is tried ever more seldom.
+// unfinished returns the outcome of a successful run after which work remains, or may. It replans at
+// once. Remaining work counts as a failure, so that a Stack that never converges backs off.
 func unfinished(text string, left []string) outcome {
 	o := outcome{
 		label: labelApplied, ready: metav1.ConditionFalse, reason: v1alpha1.ReasonProgressing,
@@ -85,7 +84,7 @@ func unfinished(text string, left []string) outcome {
 	return o
 }
 
-// rollbackSummary says what became of what a failed run did, "" if there is nothing to say.
+// rollbackSummary describes the rollback of a failed run, or returns "".
 func rollbackSummary(report *apply.Report) string {
 	undone, failed := 0, []string{}
 	for _, id := range report.RolledBack {
@@ -109,8 +108,8 @@ func rollbackSummary(report *apply.Report) string {
 	return clip.To(text+leakSummary(report), clip.MaxMessage/3)
 }
 
-// leakSummary names what a run may have left behind that nothing will find again, with why,
-// "" if there is nothing to say (EX-26, EX-35).
+// leakSummary lists the resources that a run may have leaked, with reasons, or returns "" (EX-26,
+// EX-35).
 func leakSummary(report *apply.Report) string {
 	var reasons []string
 	for _, id := range slices.Sorted(maps.Keys(report.Orphaned)) {
@@ -122,8 +121,8 @@ func leakSummary(report *apply.Report) string {
 	return "; may be left behind: " + model.Listed(reasons, "; ")
 }
 
-// reportLeaks announces what a run that did all of its plan may have left behind. The
-// conditions do not say so: the next plan could not tell it again.
+// reportLeaks emits an Event for resources that a successful run may have leaked. A condition would
+// not last, because the next plan cannot detect them.
 func (r *Reconciler) reportLeaks(sc *scope, result *engine.Result) {
 	if result == nil || result.Report == nil {
 		return

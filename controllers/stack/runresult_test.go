@@ -41,9 +41,8 @@ with Stack("demo", region="eu-north-1"):
 `
 }
 
-// A run may do all of its plan and leave something to the next one: a node that is marked
-// for a look turns out to be another object only when what it refers to is made (X-3). The
-// Stack is not steady before that is planned, and done.
+// A successful run may defer work: a node turns out to need a replace only once its dependency exists
+// (X-3). The Stack is not steady until that is applied too.
 func TestWhatARunPutsOffIsPlannedNext(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -94,7 +93,7 @@ func TestWhatARunPutsOffIsPlannedNext(t *testing.T) {
 	}
 }
 
-// What never comes to rest is run ever more seldom, and what rests has not failed.
+// A Stack that never converges backs off; one that converges counts no failure.
 func TestUnfinishedBacksOff(t *testing.T) {
 	stack, status := stackAt(1), v1alpha1.StackStatus{}
 	var delays []time.Duration
@@ -133,8 +132,7 @@ func (p slowDelete) Delete(ctx context.Context, r *model.Request) error {
 	return p.Provider.Delete(ctx, r)
 }
 
-// A destroy that was cancelled is not begun again by itself, by another operator neither,
-// until somebody asks for it.
+// A cancelled destroy is not started again without a request, even after a restart.
 func TestCancelledDestroyStays(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
@@ -177,8 +175,7 @@ func (deaf) Get(context.Context, client.ObjectKey, client.Object, ...client.GetO
 	return errors.New("connection refused")
 }
 
-// A run that is told to end while the API server is away ends as one that was told to, and
-// not as one that could not read its Stack: what is left of it is handed over (EX-37).
+// A shutdown during an API server outage is a handover, not a read failure (EX-37).
 func TestToldToEndWhileTheAPIServerIsAway(t *testing.T) {
 	for _, c := range []struct {
 		reason string
@@ -211,8 +208,7 @@ func TestToldToEndWhileTheAPIServerIsAway(t *testing.T) {
 	}
 }
 
-// What a gate found, and a lock that is lost, stay what they are, whether the run is told to
-// end or not.
+// A gate's refusal and a lost lock are never turned into an interruption.
 func TestOrInterrupted(t *testing.T) {
 	ended, end := context.WithCancelCause(t.Context())
 	end(apply.ErrHandOver)
@@ -271,8 +267,7 @@ func (s only) Resolve(context.Context, string) (secrets.Text, error) {
 	return secrets.NewText(string(s)), nil
 }
 
-// EX-41: whatever a message quotes of a provider, it holds no secret that was read; that a
-// person ended the run changes nothing.
+// EX-41: provider text in a message is scrubbed of secrets, also after a cancellation.
 func TestQuotedTextIsScrubbed(t *testing.T) {
 	registry, err := secrets.NewRegistry("only", only("sentinel"))
 	if err != nil {

@@ -189,8 +189,8 @@ func TestSecretsOfAnotherAccount(t *testing.T) {
 	}
 }
 
-// SC-22, SC-23: the key that state is sealed with is rotated while Stacks stay as they are,
-// and one that is lost is said, with nothing read as rotated.
+// SC-22, SC-23: rotating the sealing key changes no Stack. A lost key is reported, and not mistaken
+// for rotated secrets.
 func TestSealingKeyRotates(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)

@@ -18,7 +18,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Config is what a reconciler is made from, beside a manager.
+// Config holds the dependencies and settings of a Reconciler.
 type Config struct {
 	// Installation is the id of the operator, a part of the owner of every resource.
 	Installation string
@@ -28,19 +28,18 @@ type Config struct {
 	Metrics *Metrics
 	Fuel    int64 // step budget of an evaluation; 0 takes the engine's default
 	Memory  int64 // bytes that the values of an evaluation may take; 0 takes the engine's default
-	// MemoryTotal is how many bytes the work on all Stacks may take together; 0 counts
-	// nothing.
+	// MemoryTotal is the memory budget of all Stacks together, in bytes; 0 = unlimited.
 	MemoryTotal int64
 	Locks       Locks
 	// SealingKey is the name of the Secret, in the namespace of the Locks, with the keys that
 	// state is sealed with; "" takes the default.
 	SealingKey string
 	AWS        AWSLimits
-	// Folders are where local files of partitions are; nil = nowhere.
+	// Folders holds the local files of partitions; nil if there are none.
 	Folders Folders
-	// Retention is after how long orphans are purged by themselves; 0 = never.
+	// Retention is the age at which orphans are purged; 0 = never.
 	Retention time.Duration
-	// RunRetention is after how long the log of a run is deleted; 0 = only when there are too many.
+	// RunRetention is the age at which run logs are deleted; 0 = only when there are too many.
 	RunRetention time.Duration
 	// RunSlots is how many runs go on at once; 0 takes DefaultRunSlots.
 	RunSlots int
@@ -54,23 +53,23 @@ type Config struct {
 // DefaultSealingKey is the name of the Secret with the keys that state is sealed with.
 const DefaultSealingKey = secrets.DefaultSealingKey
 
-// ErrSealingKey is in the chain of an error about those keys that only a person can mend.
+// ErrSealingKey is wrapped by errors about the sealing keys that need an administrator.
 var ErrSealingKey = secrets.ErrSealingKey
 
-// Locks says how the Leases of Stacks are kept; a zero time takes its default.
+// Locks configures the Leases of Stacks. A zero duration takes its default.
 type Locks struct {
-	REST              *rest.Config // for a client of their own, whose rate limit nothing else uses up
+	REST              *rest.Config // for a dedicated client with its own rate limit
 	Namespace         string
 	Identity          string // of the process
 	TTL, Renew, Grace time.Duration
-	Clock             clock.Clock // that locks are kept by; nil = the machine's
+	Clock             clock.Clock // nil = the system clock
 }
 
 // CheckKeys reads the keys that state is sealed with, and reports whether they are usable.
 // A rotation takes effect with it.
 func (r *Reconciler) CheckKeys(ctx context.Context) error { return r.Secrets.Check(ctx) }
 
-// reporter is under which Events are reported.
+// reporter is the reporting controller of Events.
 const reporter = "atlantide-operator"
 
 // Setup makes the reconciler of Stacks and adds it to a manager.

@@ -16,8 +16,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 )
 
-// finish is the only place that writes status at the end of a reconcile, emits its
-// event, remembers it and says when it is looked at again.
+// finish ends every reconcile: it writes status, emits the Event, updates the caches and computes the
+// requeue.
 func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Result, error) {
 	r.Metrics.Reconciles.WithLabelValues(o.label).Inc()
 	if o.gone {
@@ -25,11 +25,11 @@ func (r *Reconciler) finish(ctx context.Context, sc *scope, o outcome) (ctrl.Res
 		return ctrl.Result{}, nil
 	}
 	if ctx.Err() != nil && o.failed != nil && !sc.ran() {
-		return ctrl.Result{}, nil // it failed because the operator stops; the next one looks again
+		return ctrl.Result{}, nil // failed because of the shutdown; the next operator retries
 	}
 	ctx, cancel := context.WithTimeout(detached(ctx), recordTimeout)
 	defer cancel()
-	if o.requeue == retry.Memory { // it was not looked at, but for what comes before the wait
+	if o.requeue == retry.Memory { // only the requests were handled
 		sc.found = findings{purge: sc.found.purge, answers: sc.found.answers}
 		r.cache.visited.Forget(sc.key())
 	}
@@ -70,7 +70,7 @@ func (r *Reconciler) delayAfter(sc *scope, o outcome) time.Duration {
 	if o.lacksCredentials() { // a changed Secret is noticed within the interval (operator.md 1.16)
 		after = min(after, schedule.Delay(retry.Interval, count))
 	}
-	// What is missing is written again soon; a view that nobody waits for can take the interval.
+	// Retry failed writes soon. A view that no approver waits for can wait for the interval.
 	hurry := sc.retryBookkeeping || sc.view.retry && (after == 0 || o.concluded == concludedWaiting)
 	if first := schedule.Delay(retry.Backoff, 1); hurry && (after == 0 || after > first) {
 		after = first
@@ -81,7 +81,7 @@ func (r *Reconciler) delayAfter(sc *scope, o outcome) time.Duration {
 	return max(after, o.failed.MinDelay())
 }
 
-// forget ends what is remembered of a Stack that is gone.
+// forget drops all in-process state of a deleted Stack.
 func (r *Reconciler) forget(key types.NamespacedName) {
 	r.cache.drop(key)
 	r.runner.Forget(key)
@@ -91,8 +91,8 @@ func (r *Reconciler) forget(key types.NamespacedName) {
 	r.memoryPool.drop(key)
 }
 
-// keepCompiled remembers what the configuration came to for as long as the Stack will be
-// planned again without a change. One that is steady and reads no secrets will not be.
+// keepCompiled caches the compile result if the Stack may be planned again unchanged. A steady Stack
+// that reads no secrets will not be.
 func (r *Reconciler) keepCompiled(sc *scope, o outcome) {
 	switch {
 	case sc.config.compiled == nil:
@@ -104,9 +104,8 @@ func (r *Reconciler) keepCompiled(sc *scope, o outcome) {
 	}
 }
 
-// writeOutcome writes the next status if it differs. A conflict means that the object
-// was read too early; the outcome still holds for its generation, so it is settled
-// again upon what is there now, unless that is newer than the outcome.
+// writeOutcome writes status if it changed. After a conflict the outcome is applied to the live
+// status, unless that describes a newer generation or the run lost its lock.
 func (r *Reconciler) writeOutcome(ctx context.Context, sc *scope, o outcome) (written bool, err error) {
 	if o.keepConditions && sc.found.empty(&sc.stack.Status) {
 		return false, nil // the usual case: there is nothing to compare

@@ -27,7 +27,7 @@ func hostileTexts() *rapid.Generator[string] {
 	return rapid.Map(rapid.SliceOfN(parts, 0, 8), func(s []string) string { return strings.Join(s, "") })
 }
 
-// outcomesOf are outcomes that tell a name and a text of others.
+// outcomesOf returns the outcomes that include an untrusted name and text.
 func outcomesOf(name, text string) map[string]outcome {
 	e := &model.Error{
 		Kind: model.LanguageError, Class: model.ClassUser, Message: text, Hint: name, File: name, Line: 1, Col: 2, Source: strings.ReplaceAll(text, "\n", ""),
@@ -55,8 +55,8 @@ func seenLines(text string) bool {
 	return safetext.Seen(strings.ReplaceAll(text, "\n", "")) && !strings.Contains(text, "\n- forged")
 }
 
-// Law: whatever others wrote, every character of a condition, an event and a status is
-// seen, and within its limits.
+// Law: for any untrusted text, conditions, Events and status hold only visible characters and stay
+// within their limits.
 func TestSurfacesLaw(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		name, text := hostileTexts().Draw(t, "name"), strings.Repeat(hostileTexts().Draw(t, "text"), rapid.IntRange(1, 40).Draw(t, "times"))
@@ -85,7 +85,7 @@ func TestSurfacesLaw(t *testing.T) {
 	})
 }
 
-// Law: two names are not told alike, however close their spelling is to an escape.
+// Law: different names are never displayed alike, even if one looks like an escape.
 func TestNamesAreToldApart(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		one, other := hostileTexts().Draw(t, "one"), hostileTexts().Draw(t, "other")

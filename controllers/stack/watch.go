@@ -24,7 +24,7 @@ import (
 // indexSource finds Stacks by the objects that their sources read.
 const indexSource = "spec.source"
 
-// controllerName is the reconciler's in metrics and logs.
+// controllerName names the controller in metrics and logs.
 const controllerName = "stack"
 
 // SetupWithManager registers the reconciler and what wakes it: a Stack whose spec, a
@@ -89,13 +89,13 @@ func (r *Reconciler) stacksOf(ctx context.Context, object source.Object) []recon
 	return requests
 }
 
-// wakeConflicting wakes the Stacks of a namespace that declare what another Stack owns,
-// when one of the namespace is gone.
+// wakeConflicting enqueues the Stacks with a name conflict when another Stack of their namespace is
+// deleted.
 func (r *Reconciler) wakeConflicting(ctx context.Context, e event.DeleteEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 	var stacks v1alpha1.StackList
 	if err := r.Client.List(ctx, &stacks, client.InNamespace(e.Object.GetNamespace())); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot find the Stacks that wait for the names of one that is gone", "stack", client.ObjectKeyFromObject(e.Object))
-		return // they look again by themselves
+		return // they are retried at their interval
 	}
 	for i := range stacks.Items {
 		if readyReason(&stacks.Items[i].Status) == v1alpha1.ReasonStateKeyConflict {
