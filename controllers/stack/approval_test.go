@@ -185,7 +185,7 @@ func TestApprovalNeeded(t *testing.T) {
 }
 
 // A superseded approval is reported for as long as the replacement plan waits.
-func TestStillTold(t *testing.T) {
+func TestSupersededInStatus(t *testing.T) {
 	status := func(reason, handled string) *v1alpha1.StackStatus {
 		s := nextStatus(v1alpha1.StackStatus{Plan: &v1alpha1.StackPlan{Digest: digestB, Decision: v1alpha1.PlanPending}}, &v1alpha1.Stack{},
 			findings{approval: &handledApproval{digest: handled}}, outcome{ready: "False", reason: reason}, noon)

@@ -85,7 +85,7 @@ func (l *land) echoed(s *v1alpha1.Stack, token string) {
 }
 
 // The compile key changes with every input.
-func TestEvaluatedFrom(t *testing.T) {
+func TestCompileKey(t *testing.T) {
 	of := map[compileKey]string{}
 	for _, c := range []struct {
 		reason string
@@ -118,7 +118,7 @@ func failedWith(id byte, bytes int) *compiled {
 }
 
 // The largest namespace loses its least recently used entry first.
-func TestRoomForCompilations(t *testing.T) {
+func TestCompileCacheEviction(t *testing.T) {
 	c := newCompileCache(10_000)
 	c.put(stackName("small", "s"), failedWith(1, 100))
 	for i := range 4 {

@@ -15,7 +15,7 @@ import (
 )
 
 // Explicit values, defaults, and values that are older than the schema.
-func TestChoices(t *testing.T) {
+func TestRunSettings(t *testing.T) {
 	for _, c := range []struct {
 		reason      string
 		spec        v1alpha1.StackSpec
@@ -76,7 +76,7 @@ func (a asked) Refresh(ctx context.Context, r engine.RefreshRequest) (*apply.Dri
 }
 
 // A Stack's settings, secrets and store reach the engine.
-func TestChoicesReachTheEngine(t *testing.T) {
+func TestRunSettingsReachTheEngine(t *testing.T) {
 	t.Parallel()
 	l := newLand(t)
 	var apply atomic.Pointer[engine.ApplyRequest]

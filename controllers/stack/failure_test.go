@@ -205,7 +205,7 @@ func TestHandoverContinuesUnderItsApproval(t *testing.T) {
 }
 
 // What only looks like the rest of an approved plan needs an approval of its own.
-func TestRemainsOf(t *testing.T) {
+func TestResumedApproval(t *testing.T) {
 	body := func(nodes string) []byte {
 		return []byte(`{"changeset":{"envs":{},"external":{},"format":1,"inputs":"i","nodes":[` + nodes + `],"onFailure":"rollback","outputs":{"retired":[],"set":{}},"pins":{},"policies":[],"replace":[],"targets":[]},"format":1}`)
 	}

@@ -38,7 +38,7 @@ func brief(status v1alpha1.StackStatus) []string {
 
 // The table of reasons (operator.md 1.3, engine.md 4.10): for every error what the
 // conditions say, whether it is tried again, and what an unchanged Stack may skip.
-func TestRefused(t *testing.T) {
+func TestErrorOutcome(t *testing.T) {
 	_, invalid := source.Of(&v1alpha1.Stack{})
 	kind := func(k model.Kind, c model.Class) error { return model.Errorf(k, c, "it") }
 	because := func(c model.Class, cause error) error { return model.Errorf(model.StateError, c, "it: %w", cause) }
@@ -175,7 +175,7 @@ func TestReadyWhileTheStoreIsAway(t *testing.T) {
 
 // Law: settling the same outcome twice changes nothing more, unless it counts a failure,
 // and observedGeneration never moves back.
-func TestSettleLaw(t *testing.T) {
+func TestNextStatusLaw(t *testing.T) {
 	outcomes := []outcome{
 		steady(1, nil), applied(1, []string{"it"}, "+1 ~0 ±0 -0"), unfinished("+1 ~0 ±0 -0", nil), unfinished("+1 ~0 ±0 -0", []string{"it"}), {label: labelUnchanged, keepConditions: true},
 		errorOutcome(model.Errorf(model.LanguageError, model.ClassUser, "it"), stagePlan),
@@ -213,7 +213,7 @@ func TestSettleLaw(t *testing.T) {
 
 // A change that the API server did not take because the cache was behind says nothing
 // about the Stack.
-func TestNotWritten(t *testing.T) {
+func TestPatchFailed(t *testing.T) {
 	resource := schema.GroupResource{Group: v1alpha1.GroupVersion.Group, Resource: "stacks"}
 	for _, c := range []struct {
 		err   error

@@ -17,7 +17,7 @@ import (
 const none = fairqueue.Class(-1)
 
 // Case 31: the operator's own writes enqueue nothing; other updates are enqueued by urgency.
-func TestWanted(t *testing.T) {
+func TestUpdateClass(t *testing.T) {
 	now := metav1.Now()
 	cases := []struct {
 		reason string
@@ -84,7 +84,7 @@ func TestLostFinalizer(t *testing.T) {
 }
 
 // At startup, unhandled edits and requests come before resyncs.
-func TestLeftOf(t *testing.T) {
+func TestStartupClass(t *testing.T) {
 	now := metav1.Now()
 	cases := []struct {
 		reason   string

@@ -84,7 +84,7 @@ func TestRestartPlansWhatIsNotCertain(t *testing.T) {
 }
 
 // A status is steady only if nothing is pending.
-func TestSaidSteady(t *testing.T) {
+func TestStatusIsSteady(t *testing.T) {
 	for _, c := range []struct {
 		reason string
 		change func(*scope)

@@ -1,6 +1,6 @@
 // Package fairqueue is a work queue that keeps one tenant's load from delaying the others:
 //
-//   - a tenant (a namespace) that has a worker never takes the last free one (share);
+//   - a tenant (a namespace) that has a worker never takes the last free one (mayTake);
 //   - user changes come before background work (Class), and tenants with work of the same
 //     class take turns (tenants.go);
 //   - nothing starves: every few picks go to the longest waiter (tenants.go).
@@ -42,6 +42,6 @@ func classOf(priority int) Class {
 	return Retry
 }
 
-// share reports whether a tenant may take one more unit of a resource. It may take the last free unit
+// mayTake reports whether a tenant may take one more unit of a resource. It may take the last free unit
 // only if it holds none.
-func share(held, free int) bool { return free > 1 || free == 1 && held == 0 }
+func mayTake(held, free int) bool { return free > 1 || free == 1 && held == 0 }

@@ -14,10 +14,10 @@ type Gate struct {
 	mu      sync.Mutex
 	used    int
 	turn    uint64
-	tenants map[string]*visitor // that hold a place or wait for one
+	tenants map[string]*gateTenant // that hold a place or wait for one
 }
 
-type visitor struct {
+type gateTenant struct {
 	held    int
 	turn    uint64    // when it last got a place or began to wait for one
 	waiting list.List // of chan struct{}, closed on admission
@@ -25,7 +25,7 @@ type visitor struct {
 
 // NewGate returns a gate with the given number of slots, at least 1.
 func NewGate(places int) *Gate {
-	return &Gate{places: max(places, 1), tenants: map[string]*visitor{}}
+	return &Gate{places: max(places, 1), tenants: map[string]*gateTenant{}}
 }
 
 // Enter waits for a slot, or returns the context's error. leave must be called exactly once.
@@ -59,7 +59,7 @@ func (g *Gate) wait(tenant string, place chan struct{}) *list.Element {
 	defer g.mu.Unlock()
 	v := g.tenants[tenant]
 	if v == nil {
-		v = &visitor{}
+		v = &gateTenant{}
 		g.tenants[tenant] = v
 	}
 	if v.waiting.Len() == 0 {
@@ -83,9 +83,9 @@ func (g *Gate) leave(tenant string) {
 // admit gives the free slots to the next waiters.
 func (g *Gate) admit() {
 	for {
-		var next *visitor
+		var next *gateTenant
 		for _, v := range g.tenants {
-			if v.waiting.Len() > 0 && share(v.held, g.places-g.used) && (next == nil || v.turn < next.turn) {
+			if v.waiting.Len() > 0 && mayTake(v.held, g.places-g.used) && (next == nil || v.turn < next.turn) {
 				next = v
 			}
 		}

@@ -32,12 +32,12 @@ type locker struct {
 // LockError; coming back later is how to wait for it.
 func (l *locker) Acquire(ctx context.Context) (lease.Handle, error) {
 	holder := l.options.Identity + "_" + l.options.NewRunID()
-	if inside, entered := l.enter(l.partition, holder); !entered {
+	if inside, entered := l.lockLocal(l.partition, holder); !entered {
 		return nil, l.lockError("is locked by '%s' of this process", inside)
 	}
 	h, err := l.acquire(ctx, holder)
 	if err != nil {
-		l.leave(l.partition)
+		l.unlockLocal(l.partition)
 		return nil, err
 	}
 	return h, nil
@@ -65,23 +65,23 @@ func (l *locker) acquire(ctx context.Context, holder string) (lease.Handle, erro
 		if err != nil {
 			return nil, err
 		}
-		moment := lease.MomentOf(l.hands())
+		moment := lease.MomentOf(l.lockClock())
 		asked[epoch], left = moment, holderOf(seen)
-		written, err := l.write(ctx, seen, l.taken(seen, holder, epoch, moment.Monotonic))
+		written, err := l.write(ctx, seen, l.acquiredLease(seen, holder, epoch, moment.Monotonic))
 		if err == nil {
 			return l.claim(ctx, written, holder, moment, left)
 		}
 		// After a conflict or a lost response, read the Lease again.
-		if last = l.unwritten(seen, err); ctx.Err() != nil || refused(err) {
+		if last = l.writeError(seen, err); ctx.Err() != nil || isRejected(err) {
 			break
 		}
 	}
 	return nil, last
 }
 
-// unwritten converts a failed write into an error: a LockError if another process wrote or removed the
+// writeError converts a failed write into an error: a LockError if another process wrote or removed the
 // Lease.
-func (l *locker) unwritten(seen *v1.Lease, err error) error {
+func (l *locker) writeError(seen *v1.Lease, err error) error {
 	switch {
 	case seen == nil && apierrors.IsAlreadyExists(err), seen != nil && (apierrors.IsConflict(err) || apierrors.IsNotFound(err)):
 		return l.lockError("is wanted by others at the same time; try again")
@@ -92,8 +92,8 @@ func (l *locker) unwritten(seen *v1.Lease, err error) error {
 	}
 }
 
-// refused reports whether the API server rejected a write for good. A retry would waste an epoch.
-func refused(err error) bool {
+// isRejected reports whether the API server rejected a write for good. A retry would waste an epoch.
+func isRejected(err error) bool {
 	return apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
 }
 
@@ -127,7 +127,7 @@ func (l *locker) claim(ctx context.Context, written *v1.Lease, holder string, as
 	l.observe(l.partition, observation{})
 	h := newHandle(l, fence, written, asked, left)
 	if err := h.Check(); err != nil { // the lock expired while it was being acquired
-		return nil, errors.Join(err, l.giveBack(ctx, fence, written))
+		return nil, errors.Join(err, l.release(ctx, fence, written))
 	}
 	h.Start()
 	return h, nil
@@ -146,7 +146,7 @@ func (l *locker) clear(ctx context.Context, fence model.Fence, written *v1.Lease
 			break
 		}
 		var unread error
-		if held, unread = l.get(ctx); unread != nil || held == nil || !isOf(held, fence) {
+		if held, unread = l.get(ctx); unread != nil || held == nil || !heldBy(held, fence) {
 			err = unread
 			break
 		}
@@ -213,8 +213,8 @@ func (l *locker) write(ctx context.Context, seen, next *v1.Lease) (*v1.Lease, er
 	return client.Update(ctx, next, metav1.UpdateOptions{})
 }
 
-// isOf reports whether the Lease is the one that the fence was claimed under.
-func isOf(l *v1.Lease, fence model.Fence) bool {
+// heldBy reports whether the Lease is the one that the fence was claimed under.
+func heldBy(l *v1.Lease, fence model.Fence) bool {
 	return holderOf(l) == fence.Holder && epochOf(l) == fence.Epoch
 }
 

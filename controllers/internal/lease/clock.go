@@ -8,16 +8,16 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
 )
 
-// hands returns the monotonic and the wall clock, both of which a lock is checked against (LS-12).
-func (l *Leases) hands() lease.Clock { return hands{l.options.Clock, l.options.Wall} }
+// lockClock returns the monotonic and the wall clock, both of which a lock is checked against (LS-12).
+func (l *Leases) lockClock() lease.Clock { return dualClock{l.options.Clock, l.options.Wall} }
 
-type hands struct {
+type dualClock struct {
 	clock clock.Clock
 	wall  func() time.Time
 }
 
-func (h hands) Now() time.Time { return h.clock.Now() }
+func (h dualClock) Now() time.Time { return h.clock.Now() }
 
-func (h hands) Wall() time.Time { return h.wall() }
+func (h dualClock) Wall() time.Time { return h.wall() }
 
-func (h hands) NewTimer(d time.Duration) lease.Timer { return h.clock.NewTimer(d) }
+func (h dualClock) NewTimer(d time.Duration) lease.Timer { return h.clock.NewTimer(d) }

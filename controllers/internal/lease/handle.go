@@ -17,8 +17,8 @@ import (
 // handle is a held lock. Its fence never changes (LS-9).
 type handle struct {
 	*lease.Keeper
-	locker *locker
-	left   string // who held the Lease when it was taken over, "" if it was free
+	locker         *locker
+	previousHolder string // who held the Lease when it was taken over, "" if it was free
 
 	record *v1.Lease // as last written; owned by the renewal goroutine while that runs
 
@@ -33,10 +33,10 @@ var (
 
 // newHandle returns the handle of a Lease. asked is the time just before it was written.
 func newHandle(l *locker, fence model.Fence, written *v1.Lease, asked lease.Moment, left string) *handle {
-	h := &handle{locker: l, record: written, left: left}
+	h := &handle{locker: l, record: written, previousHolder: left}
 	h.Keeper = lease.NewKeeper(lease.Keeping{
 		Fence: fence, Times: lease.Times{TTL: l.options.TTL, Renew: l.options.Renew, Grace: l.options.Grace},
-		Clock: l.hands(), Delay: l.options.Jitter, Renew: h.renew,
+		Clock: l.lockClock(), Delay: l.options.Jitter, Renew: h.renew,
 		Text: func(why string) string {
 			return "the lock of Stack " + l.stack.String() + " was lost: " + why +
 				"; the run stops, nothing is rolled back, and the next plan starts from what was recorded"
@@ -46,7 +46,7 @@ func newHandle(l *locker, fence model.Fence, written *v1.Lease, asked lease.Mome
 }
 
 // TookOver implements lease.Successor.
-func (h *handle) TookOver() (holder string) { return h.left }
+func (h *handle) TookOver() (holder string) { return h.previousHolder }
 
 // renew updates the Lease's renewTime (LS-9).
 func (h *handle) renew(ctx context.Context, sent time.Time) error {
@@ -72,7 +72,7 @@ func (h *handle) renew(ctx context.Context, sent time.Time) error {
 			return err
 		case live == nil:
 			return lease.GoneError("its Lease was deleted")
-		case !isOf(live, h.Fence()) || live.UID != h.record.UID:
+		case !heldBy(live, h.Fence()) || live.UID != h.record.UID:
 			return lease.GoneError("somebody else holds its Lease")
 		}
 		h.record = live
@@ -84,8 +84,8 @@ func (h *handle) renew(ctx context.Context, sent time.Time) error {
 func (h *handle) Release(ctx context.Context) (err error) {
 	h.end.Do(func() {
 		lost := h.End("it was released")
-		err = h.locker.giveBack(ctx, h.Fence(), h.record)
-		h.locker.leave(h.locker.partition)
+		err = h.locker.release(ctx, h.Fence(), h.record)
+		h.locker.unlockLocal(h.locker.partition)
 		if lost {
 			err = nil // the loss was already reported; the release was best effort
 		}
@@ -93,9 +93,9 @@ func (h *handle) Release(ctx context.Context) (err error) {
 	return err
 }
 
-// giveBack releases the lock in the store and then in the API server, in each only if the fence still
+// release releases the lock in the store and then in the API server, in each only if the fence still
 // holds it.
-func (l *locker) giveBack(ctx context.Context, fence model.Fence, written *v1.Lease) error {
+func (l *locker) release(ctx context.Context, fence model.Fence, written *v1.Lease) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*l.options.RequestTimeout)
 	defer cancel()
 	return errors.Join(l.options.Epochs.ClearHolder(ctx, l.partition, fence), l.clear(ctx, fence, written))
@@ -105,6 +105,6 @@ func (l *locker) giveBack(ctx context.Context, fence model.Fence, written *v1.Le
 func (h *handle) Abandon() {
 	h.end.Do(func() {
 		h.End("it was abandoned")
-		h.locker.leave(h.locker.partition)
+		h.locker.unlockLocal(h.locker.partition)
 	})
 }

@@ -122,11 +122,11 @@ func (l *Leases) locker(stack types.NamespacedName, partition string) *locker {
 	return &locker{Leases: l, partition: partition, stack: stack, leaseName: Name(stack, partition)}
 }
 
-// enter takes the in-process lock of a partition (LS-19).
-func (l *Leases) enter(partition, holder string) (inside string, entered bool) {
+// lockLocal takes the in-process lock of a partition (LS-19).
+func (l *Leases) lockLocal(partition, holder string) (inside string, entered bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	p := l.of(partition)
+	p := l.entry(partition)
 	if p.holder != "" {
 		return p.holder, false
 	}
@@ -134,8 +134,8 @@ func (l *Leases) enter(partition, holder string) (inside string, entered bool) {
 	return "", true
 }
 
-// leave releases the in-process lock. The observation of another holder is kept.
-func (l *Leases) leave(partition string) {
+// unlockLocal releases the in-process lock. The observation of another holder is kept.
+func (l *Leases) unlockLocal(partition string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.partitions[partition].holder = ""
@@ -157,8 +157,8 @@ func (l *Leases) drop(partition string) {
 	}
 }
 
-// of returns the entry of a partition, creating it if needed. The caller holds mu.
-func (l *Leases) of(partition string) *local {
+// entry returns the entry of a partition, creating it if needed. The caller holds mu.
+func (l *Leases) entry(partition string) *local {
 	p := l.partitions[partition]
 	if p == nil {
 		p = &local{}
@@ -171,7 +171,7 @@ func (l *Leases) of(partition string) *local {
 func (l *Leases) observe(partition string, seen observation) (since time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	p := l.of(partition)
+	p := l.entry(partition)
 	if seen.holder == "" { // nobody to wait for
 		p.observed = observation{}
 		return time.Time{}

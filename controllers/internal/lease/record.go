@@ -67,9 +67,9 @@ func observationOf(l *v1.Lease, now time.Time, ttl time.Duration) observation {
 	return o
 }
 
-// taken returns the Lease that an acquisition writes; seen is nil if none exists (LS-4). It has no
+// acquiredLease returns the Lease that an acquisition writes; seen is nil if none exists (LS-4). It has no
 // owner reference, because the finalizer still needs it (LS-3).
-func (l *locker) taken(seen *v1.Lease, holder string, epoch int64, now time.Time) *v1.Lease {
+func (l *locker) acquiredLease(seen *v1.Lease, holder string, epoch int64, now time.Time) *v1.Lease {
 	next := &v1.Lease{ObjectMeta: metav1.ObjectMeta{Name: l.leaseName, Namespace: l.options.Namespace}}
 	if seen != nil {
 		next = seen.DeepCopy()

@@ -29,11 +29,11 @@ func (l *Leases) Revoke(ctx context.Context, stack types.NamespacedName, partiti
 		return err
 	}
 	// The write fails if the Lease changed since it was read, so a later holder is never fenced.
-	written, err := k.write(ctx, seen, k.taken(seen, fence.Holder, fence.Epoch, l.options.Clock.Now()))
+	written, err := k.write(ctx, seen, k.acquiredLease(seen, fence.Holder, fence.Epoch, l.options.Clock.Now()))
 	if err != nil {
-		return k.unwritten(seen, err)
+		return k.writeError(seen, err)
 	}
 	l.forget(k.partition)
 	err = l.options.Epochs.Claim(ctx, k.partition, fence, string(written.UID), ptr.Deref(written.Spec.LeaseTransitions, 0))
-	return errors.Join(err, k.giveBack(ctx, fence, written))
+	return errors.Join(err, k.release(ctx, fence, written))
 }

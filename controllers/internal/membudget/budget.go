@@ -27,8 +27,8 @@ func (e TooLargeError) Error() string {
 // mebibytes converts bytes to MiB, rounding up.
 func mebibytes(n int64) int64 { return (n + 1<<20 - 1) >> 20 }
 
-// keep is how long a queued claim, granted or not, is kept until its owner asks again.
-const keep = time.Minute
+// claimTTL is how long a queued claim, granted or not, is kept until its owner asks again.
+const claimTTL = time.Minute
 
 // Owner identifies a claimant. It has at most one claim pending.
 type Owner struct{ Namespace, Name string }
@@ -45,8 +45,8 @@ type Budget struct {
 	passed  int64 // bytes held by claims that overtook the head of the queue
 	turn    int64 // incremented whenever the head of the queue is served
 	ring    []string
-	lines   map[string][]*place
-	places  map[Owner]*place
+	lines   map[string][]*waiter
+	waiters map[Owner]*waiter
 	growing []*growth // oldest first
 }
 
@@ -58,13 +58,13 @@ type Cache interface {
 	Evict(bytes int64) (freed int64)
 }
 
-// place is a queued claim.
-type place struct {
+// waiter is a queued claim.
+type waiter struct {
 	owner   Owner
 	size    int64
 	granted *Reservation
 	ready   chan struct{} // closed when it is granted
-	absent  *time.Timer   // expires the claim; nil while its owner is blocked in Claim
+	expiry  *time.Timer   // expires the claim; nil while its owner is blocked in Claim
 }
 
 // growth is a reservation that waits to become larger.
@@ -76,7 +76,7 @@ type growth struct {
 
 // New returns a budget of total bytes. The cache may use whatever is not reserved.
 func New(total int64, cache Cache) *Budget {
-	return &Budget{total: total, cache: cache, lines: map[string][]*place{}, places: map[Owner]*place{}}
+	return &Budget{total: total, cache: cache, lines: map[string][]*waiter{}, waiters: map[Owner]*waiter{}}
 }
 
 // Total returns the size of the budget in bytes.
@@ -118,30 +118,30 @@ func (b *Budget) Claim(ctx context.Context, owner Owner, size int64) (*Reservati
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if p.granted != nil {
-		delete(b.places, owner)
+		delete(b.waiters, owner)
 		return p.granted, nil
 	}
-	p.absent = time.AfterFunc(keep, func() { b.expire(p) })
+	p.expiry = time.AfterFunc(claimTTL, func() { b.expire(p) })
 	return nil, ErrWaits
 }
 
 // queue returns the owner's queued claim, creating it if needed. One that was granted less than it
 // needs now goes back to the front of its namespace.
-func (b *Budget) queue(owner Owner, size int64) *place {
-	p := b.places[owner]
+func (b *Budget) queue(owner Owner, size int64) *waiter {
+	p := b.waiters[owner]
 	if p != nil {
-		if p.absent != nil {
-			p.absent.Stop()
+		if p.expiry != nil {
+			p.expiry.Stop()
 		}
-		p.absent = nil
+		p.expiry = nil
 		if p.granted == nil || p.granted.size >= size {
 			p.size = size
 			return p
 		}
 		b.free(p.granted)
 	}
-	next := &place{owner: owner, size: size, ready: make(chan struct{})}
-	b.places[owner] = next
+	next := &waiter{owner: owner, size: size, ready: make(chan struct{})}
+	b.waiters[owner] = next
 	line := b.lines[owner.Namespace]
 	if len(line) == 0 {
 		b.ring = append(b.ring, owner.Namespace)
@@ -157,7 +157,7 @@ func (b *Budget) queue(owner Owner, size int64) *place {
 // Leave withdraws the owner's queued claim, even if it was granted meanwhile.
 func (b *Budget) Leave(owner Owner) {
 	b.mu.Lock()
-	p := b.places[owner]
+	p := b.waiters[owner]
 	b.mu.Unlock()
 	if p != nil {
 		b.expire(p)
@@ -165,14 +165,14 @@ func (b *Budget) Leave(owner Owner) {
 }
 
 // expire drops a claim whose owner did not ask again.
-func (b *Budget) expire(p *place) {
+func (b *Budget) expire(p *waiter) {
 	b.mu.Lock()
-	if b.places[p.owner] != p || p.absent == nil {
+	if b.waiters[p.owner] != p || p.expiry == nil {
 		b.mu.Unlock()
 		return // the owner came back
 	}
-	p.absent.Stop()
-	delete(b.places, p.owner)
+	p.expiry.Stop()
+	delete(b.waiters, p.owner)
 	if p.granted != nil {
 		b.free(p.granted)
 	} else {
@@ -183,9 +183,9 @@ func (b *Budget) expire(p *place) {
 }
 
 // unqueue removes a claim from its namespace's queue.
-func (b *Budget) unqueue(p *place) {
+func (b *Budget) unqueue(p *waiter) {
 	namespace := p.owner.Namespace
-	line := slices.DeleteFunc(b.lines[namespace], func(other *place) bool { return other == p })
+	line := slices.DeleteFunc(b.lines[namespace], func(other *waiter) bool { return other == p })
 	b.lines[namespace] = line
 	if len(line) == 0 {
 		delete(b.lines, namespace)
@@ -209,21 +209,21 @@ func (b *Budget) dispatch() {
 		switch {
 		case len(b.growing) > 0:
 			more := b.growing[0].more
-			if !b.pass(more, b.ring[:1]) && !b.pass(min(more, first.size), b.ring[1:]) {
+			if !b.overtake(more, b.ring[:1]) && !b.overtake(min(more, first.size), b.ring[1:]) {
 				return
 			}
 		case b.fits(first.size):
 			b.turn, b.passed = b.turn+1, 0
 			b.grant(first, false)
-		case !b.pass(first.size, b.ring[1:]):
+		case !b.overtake(first.size, b.ring[1:]):
 			return
 		}
 	}
 }
 
-// pass grants the first claim of these namespaces that fits, ahead of a waiter that needs awaited
+// overtake grants the first claim of these namespaces that fits, ahead of a waiter that needs awaited
 // bytes. It grants nothing if only earlier overtakers block that waiter.
-func (b *Budget) pass(awaited int64, namespaces []string) bool {
+func (b *Budget) overtake(awaited int64, namespaces []string) bool {
 	if b.used-b.passed+awaited <= b.total {
 		return false
 	}
@@ -260,7 +260,7 @@ func (b *Budget) Reclaim() {
 }
 
 // grant fulfils a claim and moves its namespace to the back of the ring.
-func (b *Budget) grant(p *place, passing bool) {
+func (b *Budget) grant(p *waiter, passing bool) {
 	namespace := p.owner.Namespace
 	b.unqueue(p)
 	if len(b.lines[namespace]) > 0 {

@@ -124,7 +124,7 @@ func TestPlacesEnd(t *testing.T) {
 		held := claimed(t, b, at("a", 1), 10, true)
 		claimed(t, b, at("b", 1), 10, false)
 		claimed(t, b, at("c", 1), 10, false)
-		<-time.After(keep - time.Second)
+		<-time.After(claimTTL - time.Second)
 		claimed(t, b, at("c", 1), 10, false) // it was there again
 		<-time.After(2 * time.Second)
 		if n := b.Waiting(); n != 1 {
@@ -134,7 +134,7 @@ func TestPlacesEnd(t *testing.T) {
 		if n := b.Reserved(); n != 10 {
 			t.Errorf("%d are kept for who waits", n)
 		}
-		<-time.After(keep)
+		<-time.After(claimTTL)
 		if n := b.Reserved(); n != 0 {
 			t.Errorf("%d are kept for ever", n)
 		}
@@ -235,7 +235,7 @@ func TestBudgetLaws(t *testing.T) {
 			for _, r := range held {
 				sum += r.Size()
 			}
-			for _, p := range b.places {
+			for _, p := range b.waiters {
 				if p.granted != nil {
 					sum += p.granted.size
 				}
@@ -299,8 +299,8 @@ func TestBudgetLaws(t *testing.T) {
 			}
 			check()
 		}
-		if b.used != 0 || b.Waiting() != 0 || len(b.places) != 0 {
-			t.Fatalf("%d are reserved, %d wait, %d places are left", b.used, b.Waiting(), len(b.places))
+		if b.used != 0 || b.Waiting() != 0 || len(b.waiters) != 0 {
+			t.Fatalf("%d are reserved, %d wait, %d places are left", b.used, b.Waiting(), len(b.waiters))
 		}
 	})
 }

@@ -23,8 +23,8 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(devenv.Main(m, devenv.WithControlPlane)) }
 
-// town is a cluster with the operator's namespace and one of a tenant.
-type town struct {
+// fixture is a cluster with the operator's namespace and one of a tenant.
+type fixture struct {
 	testing.TB
 	gomega.Gomega
 	kubernetes.Interface        // the administrator's
@@ -34,9 +34,9 @@ type town struct {
 	records              *ledger
 }
 
-// newTown binds the operator's account to these rules, in its own namespace those that
+// newFixture binds the operator's account to these rules, in its own namespace those that
 // keys need.
-func newTown(t *testing.T, everywhere ...rbacv1.PolicyRule) *town {
+func newFixture(t *testing.T, everywhere ...rbacv1.PolicyRule) *fixture {
 	t.Helper()
 	admin := devenv.Cluster(t).RESTConfig
 	client, err := kubernetes.NewForConfig(admin)
@@ -44,7 +44,7 @@ func newTown(t *testing.T, everywhere ...rbacv1.PolicyRule) *town {
 		t.Fatal(err)
 	}
 	id := uuid.NewString()[:8]
-	w := &town{TB: t, Gomega: gomega.NewWithT(t), Interface: client, operator: "operator-" + id, tenant: "team-" + id, account: "op-" + id, records: &ledger{}}
+	w := &fixture{TB: t, Gomega: gomega.NewWithT(t), Interface: client, operator: "operator-" + id, tenant: "team-" + id, account: "op-" + id, records: &ledger{}}
 	for _, name := range []string{w.operator, w.tenant} {
 		_, err := client.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
 		w.Expect(err).NotTo(gomega.HaveOccurred())
@@ -71,7 +71,7 @@ func newTown(t *testing.T, everywhere ...rbacv1.PolicyRule) *town {
 var impersonate = rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"serviceaccounts"}, Verbs: []string{"impersonate"}}
 
 // allow binds a service account of a namespace to rules in it.
-func (w *town) allow(namespace, account string, rules ...rbacv1.PolicyRule) {
+func (w *fixture) allow(namespace, account string, rules ...rbacv1.PolicyRule) {
 	w.Helper()
 	name := account + "-" + uuid.NewString()[:8]
 	_, err := w.RbacV1().Roles(namespace).Create(w.Context(), &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Name: name}, Rules: rules}, metav1.CreateOptions{})
@@ -84,13 +84,13 @@ func (w *town) allow(namespace, account string, rules ...rbacv1.PolicyRule) {
 }
 
 // readable lets the tenant's account get Secrets.
-func (w *town) readable(names ...string) {
+func (w *fixture) readable(names ...string) {
 	w.Helper()
 	w.allow(w.tenant, DefaultAccount, rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"get"}, ResourceNames: names})
 }
 
 // put makes or changes a Secret.
-func (w *town) put(namespace, name string, data map[string][]byte) {
+func (w *fixture) put(namespace, name string, data map[string][]byte) {
 	w.Helper()
 	client := w.CoreV1().Secrets(namespace)
 	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: data}
@@ -101,14 +101,14 @@ func (w *town) put(namespace, name string, data map[string][]byte) {
 	w.Expect(err).NotTo(gomega.HaveOccurred())
 }
 
-func (w *town) sessions() *Sessions {
+func (w *fixture) sessions() *Sessions {
 	w.Helper()
 	s, err := New(Options{Config: w.config, Namespace: w.operator, Records: w.records})
 	w.Expect(err).NotTo(gomega.HaveOccurred())
 	return s
 }
 
-func (w *town) stack(change ...func(*v1alpha1.Stack)) *v1alpha1.Stack {
+func (w *fixture) stack(change ...func(*v1alpha1.Stack)) *v1alpha1.Stack {
 	s := &v1alpha1.Stack{ObjectMeta: metav1.ObjectMeta{Namespace: w.tenant, Name: "s", UID: types.UID(uuid.NewString())}}
 	for _, c := range change {
 		c(s)
@@ -116,7 +116,7 @@ func (w *town) stack(change ...func(*v1alpha1.Stack)) *v1alpha1.Stack {
 	return s
 }
 
-func (w *town) open(s *Sessions, stack *v1alpha1.Stack) *Session {
+func (w *fixture) open(s *Sessions, stack *v1alpha1.Stack) *Session {
 	w.Helper()
 	session, err := s.Open(w.Context(), stack, string(stack.UID))
 	w.Expect(err).NotTo(gomega.HaveOccurred())
@@ -126,7 +126,7 @@ func (w *town) open(s *Sessions, stack *v1alpha1.Stack) *Session {
 const patience = 30 * time.Second
 
 // granted waits until the API server knows of the rights that were given.
-func (w *town) granted(check func() error) {
+func (w *fixture) granted(check func() error) {
 	w.Helper()
 	w.Eventually(check, patience, 50*time.Millisecond).Should(gomega.Succeed())
 }

@@ -19,7 +19,7 @@ const tokenLifetime = 10 * time.Minute
 // ReadSecret returns the data of a Secret of the Stack's namespace, read as the Stack's service
 // account. Unlike a Session it caches nothing. wantedKey is only named in errors.
 func (s *Sessions) ReadSecret(ctx context.Context, stack *v1alpha1.Stack, name, wantedKey string) (map[string]secrets.Text, error) {
-	return newReader(s.config, s.own, stack).read(ctx, place{secret: name, key: wantedKey})
+	return newReader(s.config, s.own, stack).read(ctx, secretKey{secret: name, key: wantedKey})
 }
 
 // RequestToken returns a new token for a service account of the Stack's namespace. It is requested
@@ -44,16 +44,16 @@ func (s *Sessions) RequestToken(ctx context.Context, stack *v1alpha1.Stack, acco
 func (k *reader) tokenError(account string, err error) error {
 	switch {
 	case apierrors.IsNotFound(err):
-		return passing("service account '%s' does not exist in namespace '%s'; create it", account, k.namespace)
-	case refusesActing(err):
-		return passing("the operator may not act as service account '%s' of namespace '%s' to request a token; "+
+		return transientErrorf("service account '%s' does not exist in namespace '%s'; create it", account, k.namespace)
+	case impersonationForbidden(err):
+		return transientErrorf("the operator may not act as service account '%s' of namespace '%s' to request a token; "+
 			"ask the platform team to allow its own account the verb impersonate on serviceaccounts, in that namespace at least", k.account, k.namespace)
 	case apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
-		return passing("namespace '%s' is being deleted, so no token can be requested in it", k.namespace)
+		return transientErrorf("namespace '%s' is being deleted, so no token can be requested in it", k.namespace)
 	case apierrors.IsForbidden(err):
-		return passing("service account '%s' of namespace '%s' may not request a token for '%s'; "+
+		return transientErrorf("service account '%s' of namespace '%s' may not request a token for '%s'; "+
 			"bind it to a Role with the verb create on serviceaccounts/token and the resource name '%s', or name another account in spec.serviceAccountName",
 			k.account, k.namespace, account, account)
 	}
-	return passing("cannot request a token for service account '%s' of namespace '%s': %w", account, k.namespace, err)
+	return transientErrorf("cannot request a token for service account '%s' of namespace '%s': %w", account, k.namespace, err)
 }

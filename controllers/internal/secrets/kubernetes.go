@@ -34,17 +34,17 @@ type reader struct {
 	asked              atomic.Bool
 
 	mu   sync.Mutex
-	seen map[string]*reading
+	seen map[string]*cachedSecret
 }
 
-// reading caches one Secret. One goroutine at a time fetches it.
-type reading struct {
+// cachedSecret caches one Secret. One goroutine at a time fetches it.
+type cachedSecret struct {
 	turn   chan struct{}
 	values map[string]secrets.Text // nil = not read yet
 }
 
 func newReader(config *rest.Config, own corev1.ServiceAccountsGetter, stack *v1alpha1.Stack) *reader {
-	k := &reader{namespace: stack.Namespace, account: stack.Spec.ServiceAccountName, spec: stack.Spec.Secrets, seen: map[string]*reading{}}
+	k := &reader{namespace: stack.Namespace, account: stack.Spec.ServiceAccountName, spec: stack.Spec.Secrets, seen: map[string]*cachedSecret{}}
 	k.accounts = own.ServiceAccounts(k.namespace)
 	if k.account == "" {
 		k.account = DefaultAccount
@@ -64,7 +64,7 @@ func (k *reader) Name() string { return KubernetesName }
 // Resolve returns the unmodified value of the key that a name refers to.
 func (k *reader) Resolve(ctx context.Context, name string) (secrets.Text, error) {
 	k.asked.Store(true)
-	at, err := placeOf(k.spec, name)
+	at, err := parseName(k.spec, name)
 	if err != nil {
 		return secrets.Text{}, err
 	}
@@ -74,7 +74,7 @@ func (k *reader) Resolve(ctx context.Context, name string) (secrets.Text, error)
 	}
 	value, ok := values[at.key]
 	if !ok {
-		return secrets.Text{}, passing("Secret '%s' of namespace '%s', as service account '%s' reads it, has no key '%s'; add it", at.secret, k.namespace, k.account, at.key)
+		return secrets.Text{}, transientErrorf("Secret '%s' of namespace '%s', as service account '%s' reads it, has no key '%s'; add it", at.secret, k.namespace, k.account, at.key)
 	}
 	if err := k.usable(at, value.Reveal()); err != nil {
 		return secrets.Text{}, err
@@ -84,20 +84,20 @@ func (k *reader) Resolve(ctx context.Context, name string) (secrets.Text, error)
 
 // usable rejects a value that no resource can accept. The error is transient, because Secrets are not
 // watched and a fix is only seen by a retry.
-func (k *reader) usable(at place, value string) error {
+func (k *reader) usable(at secretKey, value string) error {
 	switch {
 	case len(value) > secrets.MaxValue:
-		return passing("Secret '%s' of namespace '%s', as service account '%s' reads it, has a value under the key '%s' that is longer than %d bytes; shorten it",
+		return transientErrorf("Secret '%s' of namespace '%s', as service account '%s' reads it, has a value under the key '%s' that is longer than %d bytes; shorten it",
 			at.secret, k.namespace, k.account, at.key, secrets.MaxValue)
 	case !utf8.ValidString(value):
-		return passing("Secret '%s' of namespace '%s', as service account '%s' reads it, has a value under the key '%s' that is not UTF-8 text; encode it, for instance as base64",
+		return transientErrorf("Secret '%s' of namespace '%s', as service account '%s' reads it, has a value under the key '%s' that is not UTF-8 text; encode it, for instance as base64",
 			at.secret, k.namespace, k.account, at.key)
 	}
 	return nil
 }
 
 // read returns the data of a Secret. Failures are not cached.
-func (k *reader) read(ctx context.Context, at place) (map[string]secrets.Text, error) {
+func (k *reader) read(ctx context.Context, at secretKey) (map[string]secrets.Text, error) {
 	r := k.reading(at.secret)
 	select {
 	case r.turn <- struct{}{}:
@@ -110,7 +110,7 @@ func (k *reader) read(ctx context.Context, at place) (map[string]secrets.Text, e
 	}
 	client, err := k.client()
 	if err != nil {
-		return nil, passing("no client to read Secrets of namespace '%s' with: %w", k.namespace, err)
+		return nil, transientErrorf("no client to read Secrets of namespace '%s' with: %w", k.namespace, err)
 	}
 	ctx, cancel := unlogged(ctx)
 	defer cancel()
@@ -131,12 +131,12 @@ func unlogged(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(logr.NewContext(ctx, logr.Discard()), readTimeout)
 }
 
-func (k *reader) reading(secret string) *reading {
+func (k *reader) reading(secret string) *cachedSecret {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	r := k.seen[secret]
 	if r == nil {
-		r = &reading{turn: make(chan struct{}, 1)}
+		r = &cachedSecret{turn: make(chan struct{}, 1)}
 		k.seen[secret] = r
 	}
 	return r
@@ -144,22 +144,22 @@ func (k *reader) reading(secret string) *reading {
 
 // unreadable explains a failed read and who can fix it. The fix is outside the Stack, so the error is
 // always retried.
-func (k *reader) unreadable(ctx context.Context, at place, err error) error {
+func (k *reader) unreadable(ctx context.Context, at secretKey, err error) error {
 	switch {
 	case apierrors.IsNotFound(err):
-		return passing("Secret '%s' does not exist in namespace '%s' for service account '%s'; create it with the key '%s'", at.secret, k.namespace, k.account, at.key)
-	case refusesActing(err):
-		return passing("the operator may not act as service account '%s' of namespace '%s' to read key '%s' of Secret '%s'; "+
+		return transientErrorf("Secret '%s' does not exist in namespace '%s' for service account '%s'; create it with the key '%s'", at.secret, k.namespace, k.account, at.key)
+	case impersonationForbidden(err):
+		return transientErrorf("the operator may not act as service account '%s' of namespace '%s' to read key '%s' of Secret '%s'; "+
 			"ask the platform team to allow its own account the verb impersonate on serviceaccounts, in that namespace at least", k.account, k.namespace, at.key, at.secret)
 	case apierrors.IsForbidden(err) && k.accountMissing(ctx):
-		return passing("service account '%s' does not exist in namespace '%s', so key '%s' of Secret '%s' cannot be read; "+
+		return transientErrorf("service account '%s' does not exist in namespace '%s', so key '%s' of Secret '%s' cannot be read; "+
 			"create it and let it get that Secret, or name another account in spec.serviceAccountName", k.account, k.namespace, at.key, at.secret)
 	case apierrors.IsForbidden(err):
-		return passing("service account '%s' of namespace '%s' may not get Secret '%s', whose key '%s' is asked for; "+
+		return transientErrorf("service account '%s' of namespace '%s' may not get Secret '%s', whose key '%s' is asked for; "+
 			"bind it to a Role with the verb get on secrets and the resource name '%s', or name another account in spec.serviceAccountName",
 			k.account, k.namespace, at.secret, at.key, at.secret)
 	}
-	return passing("cannot read Secret '%s' of namespace '%s', whose key '%s' is asked for, as service account '%s': %w", at.secret, k.namespace, at.key, k.account, err)
+	return transientErrorf("cannot read Secret '%s' of namespace '%s', whose key '%s' is asked for, as service account '%s': %w", at.secret, k.namespace, at.key, k.account, err)
 }
 
 // accountMissing reports whether the account is known not to exist. The API server
@@ -169,8 +169,8 @@ func (k *reader) accountMissing(ctx context.Context) bool {
 	return apierrors.IsNotFound(err)
 }
 
-// refusesActing reports whether the impersonation itself was forbidden, rather than the impersonated
+// impersonationForbidden reports whether the impersonation itself was forbidden, rather than the impersonated
 // request. API server versions name different resources in that error.
-func refusesActing(err error) bool {
+func impersonationForbidden(err error) bool {
 	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), `" cannot impersonate`)
 }

@@ -16,7 +16,7 @@ import (
 // SC-20, N-37: values are read unmodified as the tenant's account, never with the operator's rights.
 // Errors name the missing permission and the fix.
 func TestResolve(t *testing.T) {
-	w := newTown(t, impersonate)
+	w := newFixture(t, impersonate)
 	w.put(w.tenant, "app", map[string][]byte{"token": []byte(" sentinel\n"), "binary": {0xff, 0xfe}, "empty": {}, "long": []byte(strings.Repeat("x", 65537))})
 	w.put(w.tenant, "other", map[string][]byte{"token": []byte("sentinel")})
 	w.readable("app", "missing")
@@ -81,7 +81,7 @@ func TestResolve(t *testing.T) {
 // A run sees a Secret as it was when the run first read it, whichever key it asks for; the
 // next run sees what it is then.
 func TestOneRunSeesOneSecret(t *testing.T) {
-	w := newTown(t, impersonate)
+	w := newFixture(t, impersonate)
 	w.put(w.tenant, "app", map[string][]byte{"user": []byte("one"), "password": []byte("one")})
 	w.readable("app")
 	s, stack := w.sessions(), w.stack()
@@ -102,7 +102,7 @@ func TestOneRunSeesOneSecret(t *testing.T) {
 
 // A missing right to impersonate is reported as such.
 func TestNoImpersonation(t *testing.T) {
-	w := newTown(t)
+	w := newFixture(t)
 	w.put(w.tenant, "app", map[string][]byte{"token": []byte("sentinel")})
 	w.readable("app")
 	s, stack := w.sessions(), w.stack()
@@ -134,7 +134,7 @@ func TestMissingAccount(t *testing.T) {
 		{"an operator that may not look does not guess", "deploier", []rbacv1.PolicyRule{impersonate}, "may not get Secret"},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
-			w := newTown(t, c.rights...)
+			w := newFixture(t, c.rights...)
 			_, err := w.CoreV1().ServiceAccounts(w.tenant).Create(t.Context(), &corev1.ServiceAccount{ObjectMeta: objectMeta("deployer")}, createOptions)
 			w.Expect(err).NotTo(gomega.HaveOccurred())
 			s, stack := w.sessions(), w.stack(func(s *v1alpha1.Stack) { s.Spec.ServiceAccountName = c.account })

@@ -162,7 +162,7 @@ func (s *sealing) confirm(ctx context.Context, ids []string) error {
 			return nil
 		}
 	}
-	return passing("which key is sealed with is changed by others all the time; it is tried again")
+	return transientErrorf("which key is sealed with is changed by others all the time; it is tried again")
 }
 
 // unreadable wraps an error of the API server. An error of the store is returned unchanged.
@@ -174,13 +174,13 @@ func (s *sealing) unreadable(err error) error {
 		return s.errorf("may not be read or made by the operator's account; allow it get on that Secret, and create on secrets of that namespace or make it yourself: "+
 			"head -c %d /dev/urandom > %s && kubectl -n %s create secret generic %s --from-file=%s: %w", secrets.KeySize, currentKey, s.namespace, s.name, currentKey, err)
 	}
-	return passing("cannot read Secret %s/%s with the sealing key: %w", s.namespace, s.name, err)
+	return transientErrorf("cannot read Secret %s/%s with the sealing key: %w", s.namespace, s.name, err)
 }
 
 // errorf returns an error that an administrator has to fix. The operator then recovers by itself.
 func (s *sealing) errorf(format string, args ...any) error {
 	what := fmt.Errorf(format, args...) //nolint:err113 // it becomes the message of the error below
-	e := passing("Secret %s/%s with the sealing key %s", s.namespace, s.name, what)
+	e := transientErrorf("Secret %s/%s with the sealing key %s", s.namespace, s.name, what)
 	e.Cause = ErrSealingKey
 	return e
 }

@@ -32,7 +32,7 @@ func keyID(t *testing.T, letter string) string {
 
 // SC-22: a first key is made where nothing was recorded with one, once, and is recorded.
 func TestSealingKeyIsMade(t *testing.T) {
-	w := newTown(t)
+	w := newFixture(t)
 	one, two := w.sessions(), w.sessions()
 	w.granted(func() error { return one.Check(t.Context()) })
 	w.Expect(two.Check(t.Context())).To(gomega.Succeed())
@@ -66,7 +66,7 @@ func TestSealingKeyRefused(t *testing.T) {
 		{"more keys than are tried", many, &ledger{}, "more than 64 keys"},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
-			w := newTown(t)
+			w := newFixture(t)
 			s := w.sessions()
 			w.granted(func() error { return s.Check(t.Context()) })
 			w.records.id, w.records.keyed = c.record.id, c.record.keyed
@@ -95,7 +95,7 @@ func TestSealingKeyRefused(t *testing.T) {
 // N-38: once a rotation is recorded, every replica seals with the new key and still reads the old. A
 // value can be unsealed only where it was sealed.
 func TestSealingKeyRotation(t *testing.T) {
-	w := newTown(t)
+	w := newFixture(t)
 	w.put(w.operator, DefaultSealingKey, map[string][]byte{"key": rawKey("a")})
 	one, two := w.sessions(), w.sessions()
 	w.granted(func() error { return one.Check(t.Context()) })

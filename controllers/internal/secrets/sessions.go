@@ -90,7 +90,7 @@ func (s *Sessions) Open(ctx context.Context, stack *v1alpha1.Stack, partition st
 		return nil, err
 	}
 	provider := newReader(s.config, s.own, stack)
-	registry, err := secrets.NewRegistry(KubernetesName, provider, refused(secrets.EnvName), refused(secrets.KeyfileName))
+	registry, err := secrets.NewRegistry(KubernetesName, provider, disabledProvider(secrets.EnvName), disabledProvider(secrets.KeyfileName))
 	if err != nil {
 		return nil, err
 	}
@@ -110,13 +110,13 @@ func providerOf(stack *v1alpha1.Stack) v1alpha1.SecretsProvider {
 	return stack.Spec.Secrets.Provider
 }
 
-// refused stands in for a command-line secret provider, which would expose the operator's own
+// disabledProvider stands in for a command-line secret provider, which would expose the operator's own
 // environment or files to tenants (SC-21).
-type refused string
+type disabledProvider string
 
-func (r refused) Name() string { return string(r) }
+func (r disabledProvider) Name() string { return string(r) }
 
-func (r refused) Resolve(context.Context, string) (secrets.Text, error) {
+func (r disabledProvider) Resolve(context.Context, string) (secrets.Text, error) {
 	return secrets.Text{}, userErrorf("the secret provider '%s' is for the command line and is refused in the operator, whose own it would read; "+
 		"put the value into a Secret of the Stack's namespace and leave provider= away", string(r))
 }
@@ -125,7 +125,7 @@ func userErrorf(format string, args ...any) *model.Error {
 	return model.Errorf(model.SecretsError, model.ClassUser, format, args...)
 }
 
-// passing returns a transient error, for a cause outside the Stack.
-func passing(format string, args ...any) *model.Error {
+// transientErrorf returns a transient error, for a cause outside the Stack.
+func transientErrorf(format string, args ...any) *model.Error {
 	return model.Errorf(model.SecretsError, model.ClassTransient, format, args...)
 }
