@@ -32,6 +32,7 @@ type OperatorStore interface { //nolint:interfacebloat // the whole contract
 	Owners
 	StackLister
 	Runs
+	Blobs
 	SealingKeys
 	io.Closer
 	// Plans returns the plan records of the store's partitions.

@@ -23,6 +23,7 @@
 //   - owners.go: binding Stacks to partitions
 //   - plans.go: plan records
 //   - runs.go: run history
+//   - blobs.go: the files of artifacts, by digest
 //
 // Shared by the stores:
 //   - batch.go: merging and deriving batches

@@ -38,4 +38,5 @@
 //   - plans.go: plan records
 //   - plangate.go: writes that require a running plan
 //   - runs.go: run history
+//   - blobs.go: the files of artifacts, by digest
 package postgres

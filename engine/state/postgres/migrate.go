@@ -22,7 +22,7 @@ import (
 var migrationFiles embed.FS
 
 // supportedVersion is the schema that this release writes: its last migration.
-const supportedVersion = 12
+const supportedVersion = 13
 
 // readableVersion is the oldest schema whose state and locks are read without migrating it.
 const readableVersion = 7

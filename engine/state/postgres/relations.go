@@ -13,7 +13,7 @@ import (
 // ourRelations lists the tables of the current and the legacy schema.
 var ourRelations = []string{
 	"schema_migrations", "partitions", "nodes", "pending_destroys", "outputs", "stack_names", "plans", "sealing_keys", "heartbeats",
-	"runs", "run_events", "meta", "locks",
+	"runs", "run_events", "blobs", "meta", "locks",
 }
 
 // relationsQuery returns whether the tables exist, and a description of the first relation that is not a plain table.

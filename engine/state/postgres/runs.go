@@ -48,7 +48,7 @@ func (s *Store) BeginRun(ctx context.Context, partition string, fence model.Fenc
 
 // AppendRunEvents implements state.Runs.
 func (s *Store) AppendRunEvents(ctx context.Context, partition string, epoch int64, events []state.RunEvent) error {
-	_, err := s.writeRuns(ctx, "record the events of a run", `insert into run_events (partition_id, epoch, seq, at, phase, node_id, action, detail)
+	_, err := s.writeUnfenced(ctx, "record the events of a run", `insert into run_events (partition_id, epoch, seq, at, phase, node_id, action, detail)
 		select r.partition_id, r.epoch, e.*
 		from runs r, jsonb_to_recordset($4) as e("Seq" integer, "At" timestamptz, "Phase" text, "NodeID" text, "Action" text, "Detail" text)
 		where r.partition_id = $2 and r.epoch = $3 and e."Seq" between 1 and $5 and not exists (select from schema_migrations where version > $1)
@@ -58,7 +58,7 @@ func (s *Store) AppendRunEvents(ctx context.Context, partition string, epoch int
 
 // FinishRun implements state.Runs.
 func (s *Store) FinishRun(ctx context.Context, partition string, epoch int64, end state.RunEnd) error {
-	_, err := s.writeRuns(ctx, "record the end of a run", `update runs set finished_at = $4, outcome = $5, error = $6, dropped_events = $7
+	_, err := s.writeUnfenced(ctx, "record the end of a run", `update runs set finished_at = $4, outcome = $5, error = $6, dropped_events = $7
 		where partition_id = $2 and epoch = $3 and not exists (select from schema_migrations where version > $1)`,
 		partition, epoch, end.FinishedAt, end.Outcome, end.Error, end.DroppedEvents)
 	return err
@@ -70,7 +70,7 @@ const pruneBatch = 20
 // PruneRuns implements state.Runs.
 func (s *Store) PruneRuns(ctx context.Context, before time.Time) error {
 	for {
-		deleted, err := s.writeRuns(ctx, "delete old runs", `delete from runs where (partition_id, epoch) in (
+		deleted, err := s.writeUnfenced(ctx, "delete old runs", `delete from runs where (partition_id, epoch) in (
 			  select r.partition_id, r.epoch from runs r join partitions p on p.id = r.partition_id
 			  where p.installation = $2 and r.started_at < $3 and (p.epoch <> r.epoch or p.holder = '') order by r.started_at limit $4)
 			and not exists (select from schema_migrations where version > $1)`, s.options.Installation, before, pruneBatch)
@@ -80,8 +80,8 @@ func (s *Store) PruneRuns(ctx context.Context, before time.Time) error {
 	}
 }
 
-// writeRuns runs a statement whose $1 is supportedVersion, and returns how many rows it changed.
-func (s *Store) writeRuns(ctx context.Context, what, statement string, args ...any) (changed int64, err error) {
+// writeUnfenced runs a statement whose $1 is supportedVersion, and returns how many rows it changed.
+func (s *Store) writeUnfenced(ctx context.Context, what, statement string, args ...any) (changed int64, err error) {
 	err = s.do(ctx, what, func(ctx context.Context) error {
 		tag, err := s.pool.Exec(asWrite(ctx), statement, append([]any{supportedVersion}, args...)...)
 		if changed = tag.RowsAffected(); err != nil || changed > 0 {

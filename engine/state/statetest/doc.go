@@ -18,6 +18,7 @@
 //   - plans.go: plan records
 //   - plangate.go: writes that require a running plan
 //   - runs.go: run history
+//   - blobs.go: the files of artifacts, by digest
 //   - sealing.go: the id of the sealing key
 //
 // Test data:

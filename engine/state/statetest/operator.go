@@ -47,6 +47,8 @@ func operatorTests() map[string]func(testing.TB, NewDatabase) {
 		"AdoptionRacesAPurge":        testAdoptionRacesAPurge,
 		"Heartbeat":                  testHeartbeat,
 		"StackPartitions":            testStackPartitions,
+		"Blobs":                      testBlobs,
+		"BlobQuota":                  testBlobQuota,
 		"RunLog":                     testRunLog,
 		"RunRetention":               testRunRetention,
 		"LoadLimit":                  testLoadLimit,
