@@ -20,6 +20,8 @@ type ArtifactOptions struct {
 	// Source is the config's file tree, for providers that read the files themselves. If it is nil,
 	// only the digests in the artifact are available.
 	Source fs.FS
+	// Envs selects some of the environments that the artifact was built with; empty selects them all.
+	Envs []string
 }
 
 // Build encodes a compilation as an artifact (cli.md §15). It is pure: the same compilation gives
@@ -70,6 +72,11 @@ func (e *Engine) readArtifact(data []byte, options ArtifactOptions) (a *ir.Artif
 	}()
 	if a, err = ir.ReadArtifact(data, options.Limits); err != nil {
 		return nil, nil, err
+	}
+	if len(options.Envs) > 0 {
+		if a, err = a.Select(options.Envs); err != nil {
+			return nil, nil, err
+		}
 	}
 	if g, err = graph.Build(a.Document.Edges()); err != nil {
 		return nil, nil, model.Errorf(model.ArtifactError, model.ClassUser, "the artifact holds no graph: %w", err)

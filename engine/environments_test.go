@@ -212,3 +212,34 @@ func TestDestroyOfAnEnvironment(t *testing.T) {
 		}
 	}
 }
+
+func TestSelectEnvironmentsOfAnArtifact(t *testing.T) {
+	for _, test := range []struct {
+		why, config string
+		built       []string
+		refusal     string
+	}{
+		{why: "stacks that are not named after their environment", config: twoNets},
+		{why: "stacks that are", config: strings.Replace(twoNets, `"net-" + e.name`, "e.name", 1)},
+		{why: "an output outside any stack follows its node", config: strings.Replace(twoNets, `with Stack("common"`, "    output(e.name, f.checksum)\n"+`with Stack("common"`, 1)},
+		{why: "the artifact was built without it", config: twoNets, built: []string{"prod"}, refusal: "built with [prod], not with 'dev'"},
+		{why: "a shared node reads an excluded one", config: twoNets + `    File("g", path="g", content=f.checksum)`, refusal: "depends on net-prod:"},
+	} {
+		t.Run(test.why, func(t *testing.T) {
+			d := newDesk(t)
+			got, err := d.engine.LoadArtifact(d.mustBuild(d.compileText(test.config, test.built...)), engine.ArtifactOptions{Envs: []string{"dev"}})
+			if test.refusal != "" {
+				if !errors.Is(err, ir.ErrEnvironments) || !strings.Contains(err.Error(), test.refusal) {
+					t.Fatalf("got %v, want %q", err, test.refusal)
+				}
+				return
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			if diff := cmp.Diff(string(d.mustBuild(d.compileText(test.config, "dev"))), string(d.mustBuild(got))); diff != "" {
+				t.Errorf("differs from a build of that environment alone:\n%s", diff)
+			}
+		})
+	}
+}

@@ -1,40 +1,57 @@
 package ir
 
-// Memory weights of decoded values. One unit is the simplest value: about 130 bytes, including garbage from decoding.
+import "encoding/json"
+
+// Memory weights of decoded values. One unit is the simplest value, including garbage from decoding.
 const (
+	unitBytes     = 130
 	textUnit      = 32 // string bytes per unit
 	objectWeight  = 2  // a non-empty object, with room for eight members
 	membersInside = 8
 	memberWeight  = 2 // each further member, excluding its value
 )
 
+// ArtifactMemory estimates how many bytes ReadArtifact needs to decode a file, without decoding it. It returns 0 for a
+// file that ReadArtifact rejects before decoding.
+func ArtifactMemory(data []byte) int64 {
+	var w sizeEstimator
+	if !json.Valid(data) || w.scan(data) != nil {
+		return 0
+	}
+	return int64(w.total) * unitBytes
+}
+
 // checkDecodedSize rejects JSON that nests too deeply or would take too much memory once decoded. data must be valid JSON. It does
 // not allocate.
 func checkDecodedSize(data []byte) error {
 	var w sizeEstimator
+	return w.scan(data)
+}
+
+func (s *sizeEstimator) scan(data []byte) error {
 	for i := 0; i < len(data); i++ {
 		switch c := data[i]; c {
 		case ' ', '\t', '\r', '\n', ',':
 			continue
 		case '"':
 			end := stringEnd(data, i)
-			w.add(1 + (end-i)/textUnit)
+			s.add(1 + (end-i)/textUnit)
 			i = end // if this is a key, member refunds one unit at the colon
 		case ':':
-			w.member()
+			s.member()
 		case '[', '{':
-			w.add(1)
-			w.open()
+			s.add(1)
+			s.open()
 		case ']', '}':
-			w.depth--
+			s.depth--
 		default:
 			i = scalarEnd(data, i)
-			w.add(1)
+			s.add(1)
 		}
-		if w.tooDeep {
+		if s.tooDeep {
 			return malformed("the artifact is nested deeper than %d levels", maxArtifactDepth)
 		}
-		if w.total > maxArtifactValues {
+		if s.total > maxArtifactValues {
 			return malformed("the artifact holds more than %d values, long texts and large objects counted as several; split the config", maxArtifactValues)
 		}
 	}

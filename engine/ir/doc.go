@@ -25,4 +25,5 @@
 //   - artifact_json.go: strict decoding of untrusted JSON
 //   - artifact_limits.go: memory and depth limits checked before decoding
 //   - artifact_check.go: validation against the registered providers
+//   - artifact_select.go: narrowing an artifact to some of its environments
 package ir
