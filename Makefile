@@ -34,6 +34,11 @@ demo: deps-postgres devcluster build ## Show the operator at work in a real clus
 	@go build -o $(BIN)/demo ./hack/demo
 	@exec env KUBEBUILDER_ASSETS='$(ASSETS)' KEEP='$(KEEP)' $(BIN)/demo
 
+.PHONY: demo-aws
+demo-aws: deps moto devcluster build ## Show a Stack on an emulated AWS: create, change, drift, import, destroy.
+	@go build -o $(BIN)/demo ./hack/demo
+	@exec env KUBEBUILDER_ASSETS='$(ASSETS)' KEEP='$(KEEP)' $(BIN)/demo -aws
+
 .PHONY: test
 test: deps moto devcluster $(BIN)/testcount ## Run every test, the vectors, and fuzz the language for TESTFUZZTIME (10s) a target; the last line counts.
 	@KUBEBUILDER_ASSETS='$(ASSETS)' $(BIN)/testcount -beside 'FUZZPROCS=1 hack/tools/fuzz.sh $(TESTFUZZTIME) $(LANGUAGE)' \
@@ -64,7 +69,7 @@ fuzz: ## Run every fuzz target for FUZZTIME (30s).
 	@hack/tools/fuzz.sh $(FUZZTIME)
 
 .PHONY: bench
-bench: ## Run every benchmark for BENCHTIME (1s).
+bench: moto ## Run every benchmark for BENCHTIME (1s).
 	@go test -run '^$$' -bench . -benchmem -benchtime $(BENCHTIME) ./...
 
 .PHONY: test-long

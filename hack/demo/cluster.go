@@ -32,7 +32,11 @@ const tokenLifetime = 24 * time.Hour
 
 // startServers starts the control plane and Postgres side by side.
 func startServers(ctx context.Context, d *demo) error {
-	var err error
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	d.bin = filepath.Dir(self)
 	if d.root, err = devenv.RepositoryRoot(); err != nil {
 		return err
 	}
@@ -82,8 +86,7 @@ func startOperator(ctx context.Context, d *demo) error {
 	if err != nil {
 		return err
 	}
-	dsn, err := d.postgres.NewDatabase(ctx)
-	if err != nil {
+	if d.dsn, err = d.postgres.NewDatabase(ctx); err != nil {
 		return err
 	}
 	d.dataRoot = filepath.Join(d.tmp, "data")
@@ -97,7 +100,7 @@ func startOperator(ctx context.Context, d *demo) error {
 	if d.healthAddr, err = freeAddress(); err != nil {
 		return err
 	}
-	if err := d.startManager(kubeconfig, dsn); err != nil {
+	if err := d.startManager(kubeconfig); err != nil {
 		return err
 	}
 	if err := d.eventually(ctx, "waiting for the operator to be ready", 30*time.Second, func(ctx context.Context) error {
@@ -119,7 +122,7 @@ func startOperator(ctx context.Context, d *demo) error {
 	return nil
 }
 
-func (d *demo) startManager(kubeconfig, dsn string) error {
+func (d *demo) startManager(kubeconfig string) error {
 	log, err := os.Create(d.managerLog)
 	if err != nil {
 		return err
@@ -129,9 +132,12 @@ func (d *demo) startManager(kubeconfig, dsn string) error {
 		"--local-data-root=" + d.dataRoot, "--metrics-bind-address=" + d.metricsAddr,
 		"--health-probe-bind-address=" + d.healthAddr, "--kubeconfig=" + kubeconfig,
 	}
+	if d.cloud != nil {
+		args = append(args, "--aws-allowed-endpoints="+d.cloud.URL)
+	}
 	d.out.command("ATLANTIDE_STATE_DSN=… bin/manager " + shellWords(args))
-	cmd := exec.Command(filepath.Join(d.root, "bin", "manager"), args...)
-	cmd.Env = append(os.Environ(), devenv.EnvStateDSN+"="+dsn, "KUBECONFIG="+kubeconfig)
+	cmd := exec.Command(filepath.Join(d.bin, "manager"), args...)
+	cmd.Env = append(os.Environ(), devenv.EnvStateDSN+"="+d.dsn, "KUBECONFIG="+kubeconfig)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = ownGroup()
 	if err := cmd.Start(); err != nil {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
+	"github.com/atlantide-org/atlantide-operator/providers/aws/awstest"
 )
 
 // namespace is where the demo's Stacks live.
@@ -23,9 +24,14 @@ type demo struct {
 	out      *narrator
 	root     string // the repository
 	tmp      string // everything that is not the cluster's
+	bin      string // the folder of this program, the manager and atlantide
 	dataRoot string
 	cluster  *devenv.ControlPlane
 	postgres *devenv.Postgres
+	dsn      string // of the operator's database
+
+	emulator *awstest.Emulator // nil without -aws
+	cloud    *awstest.Proxy
 
 	manager     *exec.Cmd
 	managerDone chan struct{} // closed when the manager ended
@@ -41,6 +47,10 @@ func (d *demo) stop() error {
 	var errs []error
 	if d.manager != nil {
 		errs = append(errs, d.out.during("stopping the operator", d.stopManager))
+	}
+	if d.emulator != nil {
+		d.cloud.Close()
+		errs = append(errs, d.emulator.Stop())
 	}
 	if d.cluster != nil {
 		errs = append(errs, d.out.during("stopping the control plane", d.cluster.Stop))
@@ -90,6 +100,16 @@ func (d *demo) kubectl(ctx context.Context, args ...string) (string, error) {
 	})
 	d.out.output(text)
 	return text, err
+}
+
+// kubectlEach runs kubectl for each line, whose arguments are separated by spaces.
+func (d *demo) kubectlEach(ctx context.Context, lines ...string) error {
+	for _, line := range lines {
+		if _, err := d.kubectl(ctx, strings.Fields(line)...); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // ask runs kubectl without printing anything.

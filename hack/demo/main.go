@@ -4,6 +4,7 @@
 //
 //	make demo            show it and clean up
 //	make demo KEEP=1     show it, then leave it up until Ctrl-C
+//	make demo-aws        show a Stack on AWS, which is an emulator here
 //
 // It must never know how the operator works inside: it sees what a user sees.
 package main
@@ -11,6 +12,7 @@ package main
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/signal"
@@ -18,8 +20,14 @@ import (
 )
 
 func main() {
+	onAWS := flag.Bool("aws", false, "show a Stack on an emulated AWS instead of local files")
+	flag.Parse()
+	story := localStory
+	if *onAWS {
+		story = awsStory
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, newNarrator(os.Stdout), os.Getenv("KEEP") != "")
+	err := run(ctx, story, newNarrator(os.Stdout), os.Getenv("KEEP") != "")
 	stop()
 	switch {
 	case errors.Is(err, context.Canceled):
@@ -32,7 +40,7 @@ func main() {
 }
 
 // run tells the story. Whatever happens, what was started is stopped in the end.
-func run(ctx context.Context, out *narrator, keep bool) (err error) {
+func run(ctx context.Context, story []step, out *narrator, keep bool) (err error) {
 	d := &demo{out: out}
 	defer func() { err = errors.Join(err, d.stop()) }()
 	for i, s := range story {

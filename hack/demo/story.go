@@ -11,11 +11,14 @@ import (
 	"time"
 )
 
-// story is what is shown, in order. A step fails when it does not show what it claims.
-var story = []struct {
+// step is one part of a story. It fails when it does not show what its title claims.
+type step struct {
 	title string
 	show  func(context.Context, *demo) error
-}{
+}
+
+// localStory shows Stacks that make local files.
+var localStory = []step{
 	{"A cluster and a database of our own", startServers},
 	{"The operator is installed", install},
 	{"The operator runs, as its service account", startOperator},
@@ -75,11 +78,7 @@ func showSteady(ctx context.Context, d *demo) error {
 	if err != nil {
 		return err
 	}
-	request := time.Now().UTC().Format(time.RFC3339Nano)
-	if _, err := d.kubectl(ctx, "annotate", "stack", "greeting", "--overwrite", "atlantide.io/reconcile-requested-at="+request); err != nil {
-		return err
-	}
-	if _, err := d.kubectl(ctx, "wait", "stack/greeting", "--for=jsonpath={.status.lastHandledReconcileAt}="+request, "--timeout=30s"); err != nil {
+	if err := d.reconcile(ctx, "greeting"); err != nil {
 		return err
 	}
 	var after map[string]float64
@@ -249,6 +248,14 @@ func (d *demo) edit(ctx context.Context, old, replacement string) error {
 	}
 	_, err = d.kubectl(ctx, "wait", "stack/greeting", "--for=jsonpath={.status.observedGeneration}="+generation, "--timeout=60s")
 	return err
+}
+
+// reconcile requests a reconcile of a Stack and waits until the request is handled.
+func (d *demo) reconcile(ctx context.Context, stack string) error {
+	request := time.Now().UTC().Format(time.RFC3339Nano)
+	return d.kubectlEach(ctx,
+		"annotate stack "+stack+" --overwrite atlantide.io/reconcile-requested-at="+request,
+		"wait stack/"+stack+" --for=jsonpath={.status.lastHandledReconcileAt}="+request+" --timeout=30s")
 }
 
 // showPlan shows a Stack's plan as its view has it.
