@@ -4,4 +4,6 @@
 // claims a partition, runs one apply against the local provider or a file-backed fake cloud, and kills itself with
 // SIGKILL at a given step. The tests must never inspect internals, only what a user can see: resources, rows and the
 // next plan.
+//
+// The AWS test is different: it builds the real programs and runs the story of hack/demo with them.
 package e2e
