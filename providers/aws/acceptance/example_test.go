@@ -51,7 +51,6 @@ func TestTheExampleIsCreatedReplacedAndDestroyed(t *testing.T) {
 func TestTheExampleIsRolledBack(t *testing.T) {
 	t.Parallel()
 	s := newStack(t, awstest.New(t))
-	s.engine.Parallelism = 1 // a create that the failure cancels would keep its row
 	s.cloud.Add(awstest.Rule{On: "iam.GetRolePolicy", Do: awstest.Fail(http.StatusForbidden, "AccessDenied", "denied")})
 	if result, err := s.tryApply(s.example("one"), plan.OnFailureRollback); err == nil || len(result.Report.RolledBack) == 0 {
 		t.Fatalf("want a failure and a rollback, got %v and %+v", err, result.Report)
