@@ -18,6 +18,7 @@ type compiled struct {
 	key         compileKey
 	compilation *ir.Compilation
 	err         error
+	filesSize   int64 // bytes of the source files that the compilation keeps in memory
 }
 
 // compileKey identifies all inputs of an evaluation.
@@ -159,7 +160,7 @@ const entryWeight = 512
 
 // weightOf estimates the bytes that a compilation keeps in memory.
 func weightOf(c *compiled) int64 {
-	weight := entryWeight + c.compilation.HeapSize()
+	weight := entryWeight + c.compilation.HeapSize() + c.filesSize
 	if c.err != nil {
 		weight += int64(len(c.err.Error()))
 	}

@@ -34,6 +34,7 @@ func (r *Reconciler) checkHead(ctx context.Context, n *run) error {
 		return nil // it is planned from state alone
 	}
 	was := version.Of(n.record)
+	was.SourceDigest = n.scope.fingerprint.SourceDigest
 	now, err := r.reread(ctx, live, was, fromServer)
 	if err != nil {
 		return err

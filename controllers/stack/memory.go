@@ -39,6 +39,7 @@ type purpose int
 
 const (
 	forCompilation purpose = iota // the evaluation, then its result
+	forFiles                      // of the source, which a compilation refers to
 	forState                      // the loaded state
 	forPlan                       // the plan's record and view
 	forRun                        // the run's own working memory

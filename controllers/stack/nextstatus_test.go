@@ -39,7 +39,7 @@ func brief(status v1alpha1.StackStatus) []string {
 // The table of reasons (operator.md 1.3, engine.md 4.10): for every error what the
 // conditions say, whether it is tried again, and what an unchanged Stack may skip.
 func TestErrorOutcome(t *testing.T) {
-	_, invalid := source.Of(&v1alpha1.Stack{})
+	_, invalid := source.Resolver{}.Of("", v1alpha1.StackSource{})
 	kind := func(k model.Kind, c model.Class) error { return model.Errorf(k, c, "it") }
 	because := func(c model.Class, cause error) error { return model.Errorf(model.StateError, c, "it: %w", cause) }
 	const stalled, reconciling = "Stalled=True/", "Reconciling=True/"

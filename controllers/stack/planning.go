@@ -17,7 +17,6 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
-	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -104,16 +103,26 @@ func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) 
 	of := newCompileKey(sc.stack.UID, from.Digest, given, credentials.DefaultTags(&sc.stack.Spec), r.Fuel, r.Memory, maxNodes)
 	c := r.compilations.get(sc.key(), of)
 	if c == nil {
-		compilation, err := r.evaluate(ctx, sc, from, inputs)
+		files, err := from.Load(ctx, func(total int64) error { return sc.memory.set(ctx, sc, forFiles, total) })
+		if err != nil {
+			return nil, err
+		}
+		compilation, err := r.evaluate(ctx, sc, from, files, inputs)
 		if isMemoryWait(err) || isTooLarge(err) {
 			return nil, err
 		}
 		if err != nil && (ctx.Err() != nil || model.ClassOf(err) == model.ClassTransient) {
 			return nil, err // not caused by the configuration, so not cached
 		}
-		c = &compiled{from.Digest, of, compilation, err}
+		c = &compiled{revision: from.Digest, key: of, compilation: compilation, err: err}
+		if err == nil {
+			c.filesSize = files.HeapSize
+		}
 	}
 	if err := sc.memory.set(ctx, sc, forCompilation, c.compilation.HeapSize()); err != nil {
+		return nil, err
+	}
+	if err := sc.memory.set(ctx, sc, forFiles, c.filesSize); err != nil {
 		return nil, err
 	}
 	sc.config.compiled = c
@@ -130,13 +139,17 @@ func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) 
 // evaluate waits for an evaluation slot and compiles a source. Most configurations are small and the
 // language is pure, so it starts with a low memory limit and doubles it until the evaluation fits. It
 // reserves twice the limit, which is what the process really uses.
-func (r *Reconciler) evaluate(ctx context.Context, sc *scope, from *source.Tree, inputs map[string]any) (*ir.Compilation, error) {
+func (r *Reconciler) evaluate(ctx context.Context, sc *scope, from *source.Tree, files *source.Files, inputs map[string]any) (*ir.Compilation, error) {
 	leave, err := r.evaluations.Enter(ctx, sc.stack.Namespace)
 	if err != nil {
 		return nil, model.Errorf(model.AtlantideError, model.ClassTransient, "the evaluation was not begun: %w", err)
 	}
 	defer leave()
 	r.Metrics.Compiles.Inc()
+	// Bytecode caches need not be removed: nothing reads them.
+	if _, err := engine.CheckComponents(ctx, files.FS); err != nil {
+		return nil, err
+	}
 	most := r.evaluationLimit()
 	for memory := min(max(r.memoryPool.estimate(sc.key()).memoryFor(from.Digest), firstMemory), most); ; memory = min(2*memory, most) {
 		if err := sc.memory.set(ctx, sc, forCompilation, 2*memory); err != nil {
@@ -144,10 +157,10 @@ func (r *Reconciler) evaluate(ctx context.Context, sc *scope, from *source.Tree,
 		}
 		r.memoryPool.updateEstimate(sc.key(), func(n *memoryEstimate) { n.memory, n.memoryOf = memory, from.Digest })
 		compilation, err := r.Engine.Compile(ctx,
-			engine.Source{Filename: from.Entrypoint, Text: from.Text()},
+			engine.Source{Filename: from.Entrypoint, Text: files.Text},
 			engine.CompileOptions{
 				Inputs: inputs, DefaultTags: credentials.DefaultTags(&sc.stack.Spec),
-				Fuel: r.Fuel, Memory: memory, MaxNodes: maxNodes, Source: sourcetree.Texts(from.Files),
+				Fuel: r.Fuel, Memory: memory, MaxNodes: maxNodes, Source: files.FS,
 			})
 		if memory == most || !errors.Is(err, model.ErrEvaluationMemory) {
 			return compilation, err

@@ -25,6 +25,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/runner"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/secrets"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/statuswriter"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
@@ -64,6 +65,7 @@ type Reconciler struct {
 	// LeaseTTL is how long a lock lasts without a renewal.
 	LeaseTTL time.Duration
 
+	Sources     source.Resolver
 	Secrets     Secrets
 	Credentials credentials.Broker
 

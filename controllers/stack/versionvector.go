@@ -1,10 +1,10 @@
 package stack
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
-	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/version"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 )
@@ -12,7 +12,7 @@ import (
 // resolve reads and compiles what a Stack declares, and notes each input in the version
 // vector of the reconcile. An input that can change without the Stack belongs in reread too.
 func (r *Reconciler) resolve(ctx context.Context, sc *scope) (*ir.Compilation, error) {
-	from, err := source.Of(sc.stack)
+	from, err := r.Sources.Of(sc.stack.Namespace, sc.stack.Spec.Source)
 	if err != nil {
 		return nil, err
 	}
@@ -26,11 +26,12 @@ func (r *Reconciler) resolve(ctx context.Context, sc *scope) (*ir.Compilation, e
 	if err != nil {
 		return nil, err
 	}
+	v.SourceVersion = cmp.Or(tree.Version, v.SourceVersion)
 	c, err := r.compile(ctx, sc, tree)
 	if err != nil {
 		return nil, err
 	}
-	v.Revision, v.ArtifactDigest = tree.Digest, digestPrefix+c.Hash
+	v.Revision, v.SourceDigest, v.ArtifactDigest = tree.Revision, tree.Digest, digestPrefix+c.Hash
 	inputs := c.Inputs
 	if inputs == nil {
 		inputs = map[string]any{}
@@ -52,7 +53,7 @@ const (
 // them, such as the artifact, is left as it is, and so is the serial, which a run moves itself.
 func (r *Reconciler) reread(ctx context.Context, stack *v1alpha1.Stack, v version.Vector, where freshness) (version.Vector, error) {
 	v = withStack(v, stack)
-	from, err := source.Of(stack)
+	from, err := r.Sources.Of(stack.Namespace, stack.Spec.Source)
 	if err != nil {
 		return v, err
 	}
@@ -64,7 +65,7 @@ func (r *Reconciler) reread(ctx context.Context, stack *v1alpha1.Stack, v versio
 	if err != nil {
 		return v, err
 	}
-	v.Revision = tree.Digest
+	v.Revision, v.SourceDigest = tree.Revision, tree.Digest
 	return v, nil
 }
 

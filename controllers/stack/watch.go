@@ -33,7 +33,7 @@ const controllerName = "stack"
 // their metadata alone; their content is read when it is needed.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options controller.Options) error {
 	index := mgr.GetFieldIndexer()
-	if err := index.IndexField(context.Background(), &v1alpha1.Stack{}, indexSource, sourceObjects); err != nil {
+	if err := index.IndexField(context.Background(), &v1alpha1.Stack{}, indexSource, r.sourceObjects); err != nil {
 		return err
 	}
 	if err := mgr.Add(manager.RunnableFunc(r.handOverAtShutdown)); err != nil {
@@ -65,8 +65,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options controller.Optio
 	return watches.Complete(r)
 }
 
-func sourceObjects(stack client.Object) (keys []string) {
-	from, err := source.Of(stack.(*v1alpha1.Stack))
+func (r *Reconciler) sourceObjects(stack client.Object) (keys []string) {
+	from, err := r.Sources.Of(stack.GetNamespace(), stack.(*v1alpha1.Stack).Spec.Source)
 	if err != nil {
 		return nil
 	}

@@ -10,6 +10,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
+	"io/fs"
 	"maps"
 	"slices"
 	"unicode/utf8"
@@ -21,33 +22,38 @@ import (
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 )
 
 // Source is where a Stack's configuration comes from. A new kind implements it and is added to
-// Of, and to WatchedKinds if it reads objects of the cluster.
+// Resolver.Of, and to WatchedKinds if it reads objects of the cluster.
 type Source interface {
 	// Kind names the kind of source in a plan record.
 	Kind() string
 	// Ref names the declared target: which object, branch or file.
 	Ref() string
 	// Version changes whenever the content may have changed while the Stack did not. Every
-	// reconcile calls it, so it reads only the cached metadata of what Watch names.
+	// reconcile calls it, so it reads what Watch names from a cache.
 	Version(ctx context.Context, cache client.Reader) (string, error)
-	// Resolve reads the content. A source that cannot be used as it stands is an InvalidError;
-	// one that cannot be read just now is a transient error.
+	// Resolve identifies the present content. It is called before every phase of a run, so it
+	// leaves downloads to Tree.Load. A source that cannot be used as it stands is an
+	// InvalidError; one that cannot be read just now is a transient error.
 	Resolve(ctx context.Context, live client.Reader) (*Tree, error)
 	// Watch names the objects whose changes must wake the Stack.
 	Watch() []Object
 }
 
-// Of returns the source that a Stack names, or an InvalidError.
-func Of(stack *v1alpha1.Stack) (Source, error) {
+// Resolver holds what the sources of one controller share.
+type Resolver struct{}
+
+// Of returns the source that an object of a namespace declares, or an InvalidError.
+func (r Resolver) Of(namespace string, declared v1alpha1.StackSource) (Source, error) {
 	var named []Source
-	if spec := stack.Spec.Source.Inline; spec != nil {
+	if spec := declared.Inline; spec != nil {
 		named = append(named, inlineSource{spec})
 	}
-	if ref := stack.Spec.Source.ConfigMapRef; ref != nil {
-		named = append(named, configMapSource{types.NamespacedName{Namespace: stack.Namespace, Name: ref.Name}, ref.Entrypoint})
+	if ref := declared.ConfigMapRef; ref != nil {
+		named = append(named, configMapSource{types.NamespacedName{Namespace: namespace, Name: ref.Name}, ref.Entrypoint})
 	}
 	if len(named) != 1 {
 		return nil, invalid("spec.source must have exactly one of inline and configMapRef")
@@ -67,18 +73,33 @@ type Object struct {
 // String identifies the object in an index.
 func (o Object) String() string { return o.Kind.GroupKind().String() + "/" + o.Key.String() }
 
-// Tree is a configuration's folder.
+// Tree identifies a configuration's folder at one revision.
 type Tree struct {
-	Files      map[string]string
-	Entrypoint string // a key of Files
-	// Digest is "sha256:" and 64 hex digits over the names, the texts and the
-	// entrypoint; equal folders have equal digests wherever they are kept.
+	Entrypoint string // path of the file that is evaluated
+	// Digest is "sha256:" and 64 hex digits. Trees with equal digests have the same files and
+	// the same entrypoint.
 	Digest string
+	// Revision names the content for people: a commit, or else the digest.
+	Revision string
+	// Version is Source.Version as of this tree. It is set by sources whose version can return to
+	// an earlier value, for which a version read from a lagging cache would hide a change.
+	Version string
+	// Load reads the files, with the same errors as Source.Resolve, and those of reserve.
+	Load func(ctx context.Context, reserve Reserve) (*Files, error)
 }
 
-// Text of the file that is evaluated.
-func (t *Tree) Text() string { return t.Files[t.Entrypoint] }
+// Reserve is called with the total number of bytes that a load is about to hold in memory. An
+// error ends the load.
+type Reserve func(total int64) error
 
+// Files is the content of a Tree.
+type Files struct {
+	FS       fs.FS
+	Text     string // of the entrypoint
+	HeapSize int64  // bytes that stay in memory as long as FS does
+}
+
+// build makes the tree of texts that are in memory already.
 func build(files map[string]string, entrypoint, where string, limit int) (*Tree, error) {
 	total := 0
 	for _, name := range slices.Sorted(maps.Keys(files)) {
@@ -93,7 +114,10 @@ func build(files map[string]string, entrypoint, where string, limit int) (*Tree,
 	if _, ok := files[entrypoint]; !ok {
 		return nil, invalid("%s has no file '%s', which its entrypoint names", where, entrypoint)
 	}
-	return &Tree{Files: files, Entrypoint: entrypoint, Digest: digest(files, entrypoint)}, nil
+	sum := digest(files, entrypoint)
+	return &Tree{Entrypoint: entrypoint, Digest: sum, Revision: sum, Load: func(context.Context, Reserve) (*Files, error) {
+		return &Files{FS: sourcetree.Texts(files), Text: files[entrypoint], HeapSize: int64(total)}, nil
+	}}, nil
 }
 
 // digest hashes the files and the entrypoint. Length prefixes make the encoding unambiguous.

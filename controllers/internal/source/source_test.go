@@ -41,7 +41,7 @@ func configMap(namespace, name string, data map[string]string) client.Object {
 }
 
 func resolve(ctx context.Context, reader client.Reader, stack *v1alpha1.Stack) (*Tree, error) {
-	from, err := Of(stack)
+	from, err := Resolver{}.Of(stack.Namespace, stack.Spec.Source)
 	if err != nil {
 		return nil, err
 	}
@@ -124,8 +124,12 @@ func TestDigestNamesTheFolderWhereverItIsKept(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if here.Digest != there.Digest || here.Text() != "x" {
-		t.Errorf("inline %s %q, ConfigMap %s", here.Digest, here.Text(), there.Digest)
+	files, err := here.Load(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if here.Digest != there.Digest || files.Text != "x" {
+		t.Errorf("inline %s %q, ConfigMap %s", here.Digest, files.Text, there.Digest)
 	}
 }
 

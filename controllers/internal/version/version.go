@@ -22,6 +22,9 @@ type Vector struct {
 	// SourceVersion changes whenever the source's content may have. Unlike Revision, it can be
 	// read from the cache. It is not recorded.
 	SourceVersion string
+	// SourceDigest identifies the content, which can be swapped under an unchanged Revision. It is
+	// not recorded: a run compares it with what its own reconcile read.
+	SourceDigest string
 	// Due is not recorded, and does not stop a run that has started.
 	Due Deadlines
 }
@@ -50,7 +53,8 @@ func (v Vector) Change(now Vector) string {
 		return "the Stack was deleted and made again"
 	case v.Generation != now.Generation:
 		return "the Stack was changed"
-	case v.SourceKind != now.SourceKind, v.SourceRef != now.SourceRef, v.SourceVersion != now.SourceVersion, v.Revision != now.Revision:
+	case v.SourceKind != now.SourceKind, v.SourceRef != now.SourceRef, v.SourceVersion != now.SourceVersion, v.Revision != now.Revision,
+		v.SourceDigest != now.SourceDigest:
 		return "the source (" + v.SourceKind + " '" + v.SourceRef + "') was changed"
 	case v.ArtifactDigest != now.ArtifactDigest:
 		return "the artifact was changed"

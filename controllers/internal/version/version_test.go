@@ -28,7 +28,7 @@ func TestEveryInputIsComparedAndRecorded(t *testing.T) {
 			t.Errorf("%s is not compared", field.Name)
 		}
 		var record state.PlanRecord
-		if moved.Stamp(&record); Of(&record) != moved && field.Name != "SourceVersion" {
+		if moved.Stamp(&record); Of(&record) != moved && field.Name != "SourceVersion" && field.Name != "SourceDigest" {
 			t.Errorf("%s is not recorded", field.Name)
 		}
 	}
