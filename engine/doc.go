@@ -14,6 +14,7 @@
 //   - evaluate.go: the call into the language
 //   - environments.go: lazy evaluation of the environments that were not selected
 //   - build.go: building, verifying and loading artifacts
+//   - files.go: selecting and checking the files that travel with an artifact
 //   - graph.go: the dependency graph for rendering
 //
 // Plans and runs:
