@@ -179,6 +179,20 @@ linters:
           allow:
             - github.com/atlantide-org/atlantide-operator/engine/components
             - github.com/atlantide-org/atlantide-operator/engine/model
+        oci:
+          list-mode: lax
+          files: ["**/engine/oci/**"]
+          deny: *ours
+          allow:
+            - github.com/atlantide-org/atlantide-operator/engine/ir$
+            - github.com/atlantide-org/atlantide-operator/engine/model
+            - github.com/atlantide-org/atlantide-operator/engine/oci
+        registries:
+          list-mode: lax
+          files: ["$all", "!**/engine/oci/**"]
+          deny:
+            - {pkg: oras.land, desc: "go through engine/oci"}
+            - {pkg: github.com/google/go-containerregistry, desc: "go through engine/oci/ocitest"}
         policy:
           list-mode: lax
           files: ["**/engine/policy/**"]
@@ -412,6 +426,7 @@ linters:
           deny:
             - {pkg: github.com/atlantide-org/atlantide-operator/hack, desc: "hack serves tests and developers only"}
             - {pkg: github.com/atlantide-org/atlantide-operator/providers/aws/awstest, desc: "the emulator serves tests and demos only"}
+            - {pkg: github.com/atlantide-org/atlantide-operator/engine/oci/ocitest, desc: "the registry serves tests and demos only"}
         aws-emulator:
           list-mode: lax
           files: ["**/providers/aws/awstest/**"]

@@ -1,0 +1,110 @@
+package oci
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/opencontainers/go-digest"
+	ocispec "github.com/opencontainers/image-spec/specs-go/v1"
+	"oras.land/oras-go/v2/content"
+
+	"github.com/atlantide-org/atlantide-operator/engine/ir"
+	"github.com/atlantide-org/atlantide-operator/engine/model/treearchive"
+)
+
+// PullOptions says what a pulled artifact must satisfy.
+type PullOptions struct {
+	// Digest is the required Artifact.Digest. If the URL names only a repository, the artifact is looked up by it.
+	Digest string
+	// Keys, unless nil, require a Cosign signature of the manifest by one of them. It is checked before any layer is
+	// downloaded.
+	Keys         *Keys
+	MaxDataBytes int64 // 0 = ir.DefaultArtifactBytes
+	MaxTreeBytes int64 // 0 = treearchive.DefaultCompressedBytes
+}
+
+// Pulled is an artifact and the manifest that it came from.
+type Pulled struct {
+	Artifact
+	ManifestDigest string
+}
+
+// Pull downloads an artifact and checks each part against its digest. An error may wrap ErrNotFound, ErrDenied,
+// ErrDigestMismatch or ErrSignature.
+func (r *Repository) Pull(ctx context.Context, options PullOptions) (pulled *Pulled, err error) {
+	err = r.run(ctx, "pull", func(ctx context.Context) error {
+		pulled, err = r.pull(ctx, options)
+		return err
+	})
+	return pulled, err
+}
+
+func (r *Repository) pull(ctx context.Context, options PullOptions) (*Pulled, error) {
+	want := digest.Digest(options.Digest)
+	d, err := r.resolve(ctx, want)
+	if err != nil {
+		return nil, err
+	}
+	manifest, err := r.fetch(ctx, "manifest", d, maxMetadataBytes)
+	if err != nil {
+		return nil, err
+	}
+	data, trees := layersOf(manifest, MediaTypeArtifact), layersOf(manifest, MediaTypeTree)
+	if len(data) != 1 || len(trees) > 1 {
+		return nil, userErrorf("the manifest must have one layer of type %s and at most one tree; publish it with 'atlantide push'", MediaTypeArtifact)
+	}
+	if want != "" && data[0].Digest != want {
+		return nil, userErrorf("%w: the artifact there is %s, not %s; correct the digest, or name only the repository", ErrDigestMismatch, data[0].Digest, want)
+	}
+	if options.Keys != nil {
+		if err := r.verifyCosign(ctx, d, options.Keys); err != nil {
+			return nil, err
+		}
+	}
+	pulled := &Pulled{ManifestDigest: d.Digest.String()}
+	if pulled.Data, err = r.fetch(ctx, "artifact", data[0], cmp.Or(options.MaxDataBytes, ir.DefaultArtifactBytes)); err != nil {
+		return nil, err
+	}
+	if len(trees) == 1 {
+		if pulled.Tree, err = r.fetch(ctx, "tree", trees[0], cmp.Or(options.MaxTreeBytes, treearchive.DefaultCompressedBytes)); err != nil {
+			return nil, err
+		}
+	}
+	return pulled, nil
+}
+
+// resolve finds the manifest that the URL names, or else that of the wanted artifact.
+func (r *Repository) resolve(ctx context.Context, want digest.Digest) (ocispec.Descriptor, error) {
+	switch reference := r.remote.Reference.Reference; {
+	case want != "" && !isSHA256(want):
+		return ocispec.Descriptor{}, userErrorf("the digest must be 'sha256:' and 64 lower-case hex digits")
+	case reference != "":
+		return r.remote.Resolve(ctx, reference)
+	case want != "":
+		return r.remote.Resolve(ctx, digestTag(want))
+	}
+	return ocispec.Descriptor{}, userErrorf("the URL names only a repository; add a tag, or give the artifact's digest")
+}
+
+// fetch downloads and verifies a manifest or a blob. It retries a body that breaks off, which the transport cannot.
+func (r *Repository) fetch(ctx context.Context, what string, d ocispec.Descriptor, maxBytes int64) ([]byte, error) {
+	if d.Size < 0 || d.Size > maxBytes {
+		return nil, userErrorf("the %s is larger than the %d bytes allowed", what, maxBytes)
+	}
+	for range 1 + maxRetries {
+		body, err := r.remote.Fetch(ctx, d)
+		if err != nil {
+			return nil, err
+		}
+		data, err := content.ReadAll(body, d)
+		_ = body.Close() // it was only read
+		switch {
+		case err == nil:
+			return data, nil
+		case errors.Is(err, content.ErrMismatchedDigest), errors.Is(err, content.ErrTrailingData):
+			return nil, transientErrorf("%w: the registry sent other bytes for the %s; check the registry and any proxy", ErrDigestMismatch, what)
+		}
+	}
+	return nil, transientErrorf("the download of the %s keeps breaking off; try again later", what)
+}
