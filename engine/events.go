@@ -57,9 +57,9 @@ func (n *dispatcher) emitLock(handle lease.Handle, phase string, detail map[stri
 	n.emit(apply.Event{RunID: handle.Fence().Holder, At: n.engine.Now(), Phase: phase, Detail: detail})
 }
 
-// watchRenewals emits an event for each renewal, if handle implements lease.Observed.
+// watchRenewals emits an event for each renewal, if handle implements lease.Observable.
 func (n *dispatcher) watchRenewals(handle lease.Handle) {
-	observed, ok := handle.(lease.Observed)
+	observed, ok := handle.(lease.Observable)
 	if !ok || len(n.sinks) == 0 {
 		return
 	}

@@ -76,7 +76,7 @@ func TestRenewalsAreEvents(t *testing.T) {
 			t.Fatal(err)
 		}
 		result, err := e.Apply(t.Context(), engine.ApplyRequest{
-			Compilation: compilation, Place: engine.Place{Partition: partition, Store: store, Locker: &lease.Stored{Records: flaky{store, new(int)}, Partition: partition,
+			Compilation: compilation, Place: engine.Place{Partition: partition, Store: store, Locker: &lease.StoreLocker{Records: flaky{store, new(int)}, Partition: partition,
 				Times: lease.Times{TTL: time.Minute, Renew: 20 * time.Second, Grace: 10 * time.Second}}}, Owner: owner, OnFailure: plan.OnFailureHalt,
 		})
 		if err != nil || !slices.Equal(result.Report.Created, []string{"s:local.Null:a"}) {

@@ -47,7 +47,7 @@ func sealedPlace(t *testing.T, partition string, key byte) place {
 	t.Helper()
 	p := newPlace(t, partition, memory.New())
 	p.Partition = partition
-	p.Locker.(*lease.Stored).Partition = partition
+	p.Locker.(*lease.StoreLocker).Partition = partition
 	if key != 0 {
 		session := sealingIn(t, partition, key)
 		p.Secrets = session

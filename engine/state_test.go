@@ -41,7 +41,7 @@ func newPlace(t *testing.T, label string, store lockedStore) place {
 		t.Fatal(err)
 	}
 	return place{locks: store, Place: engine.Place{Label: label, Partition: state.CommandLinePartition, Store: store,
-		Locker: &lease.Stored{Records: store, Partition: state.CommandLinePartition, Times: times}}}
+		Locker: &lease.StoreLocker{Records: store, Partition: state.CommandLinePartition, Times: times}}}
 }
 
 func localPlace(t *testing.T) place {

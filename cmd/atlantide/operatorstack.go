@@ -30,7 +30,7 @@ func (o *stateOpener) joinOperator(ctx context.Context, p *project.Project, t *t
 		return err
 	}
 	closePrevious()
-	t.Locker = o.waiting(&lease.Stored{Records: t.store, Partition: t.Partition, Times: times}, wait)
+	t.Locker = o.waiting(&lease.StoreLocker{Records: t.store, Partition: t.Partition, Times: times}, wait)
 	return nil
 }
 

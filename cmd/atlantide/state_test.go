@@ -177,7 +177,7 @@ func (d *stateFixture) hold(owner string) lease.Handle {
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	locker := &lease.Stored{Records: d.target.store, Partition: d.target.Partition, Times: times, Owner: func() string { return owner }}
+	locker := &lease.StoreLocker{Records: d.target.store, Partition: d.target.Partition, Times: times, Owner: func() string { return owner }}
 	h, err := locker.Acquire(d.t.Context())
 	if err != nil {
 		d.t.Fatal(err)

@@ -102,7 +102,7 @@ func (o *stateOpener) waiting(locker lease.Locker, wait time.Duration) lease.Loc
 	if wait <= 0 {
 		return locker
 	}
-	return &lease.Patient{Locker: locker, For: wait, Waiting: func(refused error) {
+	return &lease.WaitingLocker{Locker: locker, For: wait, Waiting: func(refused error) {
 		o.Err.Note(fmt.Sprintf("waiting %s at most: %s", wait, safetext.Name(refused.Error())))
 	}}
 }
@@ -122,7 +122,7 @@ func (o *stateOpener) targetOf(ctx context.Context, p *project.Project, database
 		t.Label += " (profile " + p.Profile + ")"
 	}
 	t.Identities = t.store
-	t.Locker = &lease.Stored{Records: t.store, Partition: t.Partition, Times: times}
+	t.Locker = &lease.StoreLocker{Records: t.store, Partition: t.Partition, Times: times}
 	return t, nil
 }
 

@@ -61,7 +61,7 @@ type keptHandle struct {
 
 // Observe forwards renewals to the engine, if the lock reports them (EX-39).
 func (h keptHandle) Observe(sink func(lease.Renewal)) {
-	if observed, ok := h.Handle.(lease.Observed); ok {
+	if observed, ok := h.Handle.(lease.Observable); ok {
 		observed.Observe(sink)
 	}
 }

@@ -54,7 +54,7 @@ func TestRunLock(t *testing.T) {
 			t.Errorf("%s: took over from %q, fence %+v, %v", c.reason, took, l.fence(), err)
 		}
 		renewals := 0
-		h.(lease.Observed).Observe(func(lease.Renewal) { renewals++ })
+		h.(lease.Observable).Observe(func(lease.Renewal) { renewals++ })
 		if inner.sink(lease.Renewal{}); renewals != 1 {
 			t.Errorf("%s: %d renewals reach the engine", c.reason, renewals)
 		}

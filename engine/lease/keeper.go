@@ -12,7 +12,7 @@ import (
 // Keeper renews an acquired lock in the background and acts as its guard. A Handle embeds a Keeper and adds Release and
 // Abandon. It is safe for concurrent use.
 type Keeper struct {
-	keeping Keeping
+	config KeeperConfig
 
 	mu       sync.Mutex
 	asked    Moment    // when the acquisition or last successful renewal was sent
@@ -25,8 +25,8 @@ type Keeper struct {
 	stopped chan struct{} // closed when the renewal loop has exited
 }
 
-// Keeping configures a Keeper.
-type Keeping struct {
+// KeeperConfig configures a Keeper.
+type KeeperConfig struct {
 	Fence model.Fence // never changes by a renewal (LS-9)
 	Times Times
 	Clock Clock                                      // nil = the system clock
@@ -59,7 +59,7 @@ func MomentOf(c Clock) Moment {
 }
 
 // NewKeeper returns a Keeper for a lock that was requested at asked. Renewals begin with Start.
-func NewKeeper(k Keeping, asked Moment) *Keeper {
+func NewKeeper(k KeeperConfig, asked Moment) *Keeper {
 	if k.Clock == nil {
 		k.Clock = systemClock{}
 	}
@@ -67,17 +67,17 @@ func NewKeeper(k Keeping, asked Moment) *Keeper {
 		k.Delay = func(interval time.Duration) time.Duration { return interval }
 	}
 	return &Keeper{
-		keeping: k, asked: asked, deadline: asked.Monotonic.Add(k.Times.TTL - k.Times.Grace), lost: make(chan struct{}),
+		config: k, asked: asked, deadline: asked.Monotonic.Add(k.Times.TTL - k.Times.Grace), lost: make(chan struct{}),
 	}
 }
 
 // Fence implements Handle.
-func (k *Keeper) Fence() model.Fence { return k.keeping.Fence }
+func (k *Keeper) Fence() model.Fence { return k.config.Fence }
 
 // Lost implements Handle.
 func (k *Keeper) Lost() <-chan struct{} { return k.lost }
 
-// Observe implements Observed for the handles that embed it.
+// Observe implements Observable for the handles that embed it.
 func (k *Keeper) Observe(sink func(Renewal)) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -98,14 +98,14 @@ func (k *Keeper) Check() error {
 func (k *Keeper) lapsed() (why string, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	now := k.keeping.Clock.Now()
-	slept := k.keeping.Clock.Wall().Sub(k.asked.Wall) - now.Sub(k.asked.Monotonic)
+	now := k.config.Clock.Now()
+	slept := k.config.Clock.Wall().Sub(k.asked.Wall) - now.Sub(k.asked.Monotonic)
 	switch {
 	case k.err != nil:
 		return "", k.err
 	case !now.Before(k.deadline):
 		return "it was not renewed in time", nil
-	case slept.Abs() > k.keeping.Times.Grace:
+	case slept.Abs() > k.config.Times.Grace:
 		return "the clock was set, or the machine slept, by " + slept.Round(time.Second).String(), nil
 	}
 	return "", nil
@@ -122,7 +122,7 @@ func (k *Keeper) end(why string) (ended bool, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.err == nil {
-		k.err = &model.Error{Kind: model.LeaseLostError, Class: model.ClassTransient, Message: k.keeping.Text(why)}
+		k.err = &model.Error{Kind: model.LeaseLostError, Class: model.ClassTransient, Message: k.config.Text(why)}
 		close(k.lost)
 		ended = true
 	}
@@ -149,7 +149,7 @@ func (k *Keeper) extend(asked Moment) bool {
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if next := asked.Monotonic.Add(k.keeping.Times.TTL - k.keeping.Times.Grace); next.After(k.deadline) {
+	if next := asked.Monotonic.Add(k.config.Times.TTL - k.config.Times.Grace); next.After(k.deadline) {
 		k.deadline, k.asked = next, asked
 	}
 	return true
@@ -158,7 +158,7 @@ func (k *Keeper) extend(asked Moment) bool {
 func (k *Keeper) remaining() time.Duration {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.deadline.Sub(k.keeping.Clock.Now())
+	return k.deadline.Sub(k.config.Clock.Now())
 }
 
 // Start renews until the lock is ended or lost.
@@ -182,21 +182,21 @@ func (k *Keeper) renewLoop(ctx context.Context) {
 		cancel()
 		onTheWay.Wait()
 	}()
-	next := k.keeping.Clock.NewTimer(k.keeping.Delay(k.keeping.Times.Renew))
+	next := k.config.Clock.NewTimer(k.config.Delay(k.config.Times.Renew))
 	defer next.Stop()
 	for {
-		expiry := k.keeping.Clock.NewTimer(k.remaining())
+		expiry := k.config.Clock.NewTimer(k.remaining())
 		select {
 		case <-ctx.Done():
 		case <-expiry.C():
 		case <-next.C():
 			onTheWay.Go(func() { results <- k.renew(ctx) })
 		case err := <-results:
-			wait := k.keeping.Times.Renew
+			wait := k.config.Times.Renew
 			if err != nil {
 				wait /= 10 // retry sooner, until the deadline (LS-9)
 			}
-			next.Reset(k.keeping.Delay(wait))
+			next.Reset(k.config.Delay(wait))
 		}
 		expiry.Stop()
 		if ctx.Err() != nil || k.Check() != nil {
@@ -207,8 +207,8 @@ func (k *Keeper) renewLoop(ctx context.Context) {
 
 // renew makes one renewal attempt. It returns an error only if a retry may help, so not if the lock is lost.
 func (k *Keeper) renew(ctx context.Context) error {
-	asked := MomentOf(k.keeping.Clock)
-	err := k.keeping.Renew(ctx, asked.Monotonic)
+	asked := MomentOf(k.config.Clock)
+	err := k.config.Renew(ctx, asked.Monotonic)
 	if gone, is := errors.AsType[GoneError](err); is {
 		_ = k.lose(string(gone))
 		return nil

@@ -30,7 +30,7 @@ func (h *hand) step(mono, wall time.Duration) {
 	h.mono, h.wall = h.mono.Add(mono), h.wall.Add(wall)
 }
 
-func keeping(k Keeping) Keeping {
+func withDefaults(k KeeperConfig) KeeperConfig {
 	k.Fence, k.Times = model.Fence{Epoch: 1, Holder: "a"}, minute
 	k.Text = func(why string) string { return "lost: " + why }
 	return k
@@ -39,7 +39,7 @@ func keeping(k Keeping) Keeping {
 // T-169: what lapsed stays lapsed, even if nobody looked before the renewal landed.
 func TestLateRenewalDoesNotRevive(t *testing.T) {
 	clock := newHand()
-	k := NewKeeper(keeping(Keeping{Clock: clock}), MomentOf(clock))
+	k := NewKeeper(withDefaults(KeeperConfig{Clock: clock}), MomentOf(clock))
 	first := MomentOf(clock)
 	clock.step(50*time.Second-1, 50*time.Second-1)
 	k.extend(first)
@@ -66,7 +66,7 @@ func TestClocksAreComparedSinceTheRenewal(t *testing.T) {
 		{"one of 11 s", 11 * time.Second, false},
 	} {
 		clock := newHand()
-		k := NewKeeper(keeping(Keeping{Clock: clock}), MomentOf(clock))
+		k := NewKeeper(withDefaults(KeeperConfig{Clock: clock}), MomentOf(clock))
 		for range 6 {
 			clock.step(20*time.Second, 20*time.Second+c.ahead)
 			k.extend(MomentOf(clock))
@@ -81,7 +81,7 @@ func TestClocksAreComparedSinceTheRenewal(t *testing.T) {
 func TestSinkThatFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		failing, observed := true, 0
-		k := NewKeeper(keeping(Keeping{
+		k := NewKeeper(withDefaults(KeeperConfig{
 			Renew: func(context.Context, time.Time) error {
 				if failing = !failing; failing {
 					return errUnreachable
@@ -108,7 +108,7 @@ func TestSinkThatFails(t *testing.T) {
 // A loss is for good, and its guard says the same from then on.
 func TestLossIsForGood(t *testing.T) {
 	clock := newHand()
-	k := NewKeeper(keeping(Keeping{Clock: clock}), MomentOf(clock))
+	k := NewKeeper(withDefaults(KeeperConfig{Clock: clock}), MomentOf(clock))
 	clock.step(50*time.Second, 50*time.Second)
 	first, second := k.Check(), k.Check()
 	if first == nil || !errors.Is(second, first) || !k.End("it is over") || !errors.Is(k.Check(), first) {
@@ -134,7 +134,7 @@ func TestRefusedRenewalIsNotTold(t *testing.T) {
 		{"it fails", time.Second, errUnreachable, []Renewal{{Err: errUnreachable}}},
 	} {
 		clock, told := newHand(), []Renewal(nil)
-		k := NewKeeper(keeping(Keeping{Clock: clock, Renew: func(context.Context, time.Time) error {
+		k := NewKeeper(withDefaults(KeeperConfig{Clock: clock, Renew: func(context.Context, time.Time) error {
 			clock.step(c.takes, c.takes)
 			return c.err
 		}}), MomentOf(clock))

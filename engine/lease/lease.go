@@ -41,9 +41,9 @@ const (
 	EventRelease = "lease_release" // emitted if the release failed
 )
 
-// Observed is a Handle that reports its renewals (EX-39). The sink is called on the renewal goroutine and must not
+// Observable is a Handle that reports its renewals (EX-39). The sink is called on the renewal goroutine and must not
 // block. A panic in it is ignored.
-type Observed interface {
+type Observable interface {
 	Observe(sink func(Renewal))
 }
 

@@ -21,9 +21,9 @@ type Records interface {
 	ClearHolder(ctx context.Context, partition string, fence model.Fence) error
 }
 
-// Stored is a Locker backed by the partition's state store, as used by the command line. It is safe for concurrent use,
+// StoreLocker is a Locker backed by the partition's state store, as used by the command line. It is safe for concurrent use,
 // including by several processes.
-type Stored struct {
+type StoreLocker struct {
 	Records   Records
 	Partition string
 	Times     Times
@@ -34,7 +34,7 @@ type Stored struct {
 }
 
 // Acquire implements Locker.
-func (l *Stored) Acquire(ctx context.Context) (Handle, error) {
+func (l *StoreLocker) Acquire(ctx context.Context) (Handle, error) {
 	owner := l.owner()
 	h, err := l.take(ctx, owner)
 	if err != nil && model.ClassOf(err) == model.ClassTransient && !model.IsKind(err, model.LockError) && ctx.Err() == nil {
@@ -50,14 +50,14 @@ func (l *Stored) Acquire(ctx context.Context) (Handle, error) {
 	return h, nil
 }
 
-func (l *Stored) take(ctx context.Context, owner string) (*storedHandle, error) {
+func (l *StoreLocker) take(ctx context.Context, owner string) (*storedHandle, error) {
 	clock := storedClock{now: l.Now, wall: l.Wall}
 	asked := MomentOf(clock)
 	fence, err := l.Records.TakeLock(ctx, l.Partition, owner, l.Times.TTL)
 	if err != nil {
 		return nil, err
 	}
-	return &storedHandle{lock: l, Keeper: NewKeeper(Keeping{
+	return &storedHandle{lock: l, Keeper: NewKeeper(KeeperConfig{
 		Fence: fence, Times: l.Times, Clock: clock,
 		Renew: func(ctx context.Context, _ time.Time) error { return l.renew(ctx, fence) },
 		Text: func(why string) string {
@@ -66,7 +66,7 @@ func (l *Stored) take(ctx context.Context, owner string) (*storedHandle, error) 
 	}, asked)}, nil
 }
 
-func (l *Stored) renew(ctx context.Context, fence model.Fence) error {
+func (l *StoreLocker) renew(ctx context.Context, fence model.Fence) error {
 	err := l.Records.RenewLock(ctx, l.Partition, fence, l.Times.TTL)
 	if model.IsKind(err, model.FencedWriteError) {
 		return GoneError("another run took it, or it was broken")
@@ -74,7 +74,7 @@ func (l *Stored) renew(ctx context.Context, fence model.Fence) error {
 	return err
 }
 
-func (l *Stored) owner() string {
+func (l *StoreLocker) owner() string {
 	if l.Owner != nil {
 		return l.Owner()
 	}
@@ -113,13 +113,13 @@ func NewOwner() string {
 // storedHandle is a held lock.
 type storedHandle struct {
 	*Keeper
-	lock *Stored
+	lock *StoreLocker
 	end  sync.Once
 }
 
 var (
-	_ Handle   = (*storedHandle)(nil)
-	_ Observed = (*storedHandle)(nil)
+	_ Handle     = (*storedHandle)(nil)
+	_ Observable = (*storedHandle)(nil)
 )
 
 // Release implements Handle (LS-10).

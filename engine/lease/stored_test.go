@@ -82,11 +82,11 @@ func (r *records) check(fence model.Fence) error {
 	return nil
 }
 
-func TestStored(t *testing.T) {
+func TestStoreLocker(t *testing.T) {
 	leasetest.Run(t, func(t *testing.T) leasetest.Subject {
 		r := &records{}
 		return leasetest.Subject{
-			Ours: &lease.Stored{Records: r, Times: times(t)}, Theirs: &lease.Stored{Records: r, Times: times(t)},
+			Ours: &lease.StoreLocker{Records: r, Times: times(t)}, Theirs: &lease.StoreLocker{Records: r, Times: times(t)},
 			Write: func(_ context.Context, fence model.Fence) error {
 				r.mu.Lock()
 				defer r.mu.Unlock()
@@ -181,7 +181,7 @@ func TestKeeping(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := &records{renew: c.renew}
-				l := &lease.Stored{Records: r, Times: times(t)}
+				l := &lease.StoreLocker{Records: r, Times: times(t)}
 				h, err := l.Acquire(t.Context())
 				if err != nil {
 					t.Fatal(err)
@@ -221,7 +221,7 @@ func TestKeeping(t *testing.T) {
 func TestRenewalAfterAnOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &records{renew: func(context.Context) error { return errors.New("unreachable") }}
-		l := &lease.Stored{Records: r, Times: times(t)}
+		l := &lease.StoreLocker{Records: r, Times: times(t)}
 		h, err := l.Acquire(t.Context())
 		if err != nil {
 			t.Fatal(err)
@@ -256,7 +256,7 @@ func TestClocks(t *testing.T) {
 	} {
 		start := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 		var mono, wall atomic.Int64
-		l := &lease.Stored{Records: &records{}, Times: times(t), Now: func() time.Time { return start.Add(time.Duration(mono.Load())) },
+		l := &lease.StoreLocker{Records: &records{}, Times: times(t), Now: func() time.Time { return start.Add(time.Duration(mono.Load())) },
 			Wall: func() time.Time { return start.Add(time.Duration(wall.Load())) }}
 		h, err := l.Acquire(t.Context())
 		if err != nil {
@@ -283,7 +283,7 @@ func TestAcquireThroughAnOutage(t *testing.T) {
 		ok      bool
 	}{{1, true}, {2, false}} {
 		r := &records{outages: c.outages}
-		l := &lease.Stored{Records: r, Times: times(t)}
+		l := &lease.StoreLocker{Records: r, Times: times(t)}
 		h, err := l.Acquire(t.Context())
 		if (err == nil) != c.ok || r.takes != 2 {
 			t.Errorf("%d outages: %v after %d tries", c.outages, err, r.takes)
@@ -298,7 +298,7 @@ func TestAcquireThroughAnOutage(t *testing.T) {
 func TestAcquireTooLate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &records{slow: 270 * time.Second}
-		l := &lease.Stored{Records: r, Times: times(t)}
+		l := &lease.StoreLocker{Records: r, Times: times(t)}
 		if _, err := l.Acquire(t.Context()); !model.IsKind(err, model.LeaseLostError) || r.fence.Holder != "" {
 			t.Errorf("%v; held by %q", err, r.fence.Holder)
 		}
@@ -307,7 +307,7 @@ func TestAcquireTooLate(t *testing.T) {
 
 func TestReleaseThatFails(t *testing.T) {
 	r := &records{clear: errors.New("unreachable")}
-	l := &lease.Stored{Records: r, Times: times(t)}
+	l := &lease.StoreLocker{Records: r, Times: times(t)}
 	h, err := l.Acquire(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -7,8 +7,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-// Patient is a Locker that waits while the lock is held.
-type Patient struct {
+// WaitingLocker is a Locker that waits while the lock is held.
+type WaitingLocker struct {
 	Locker Locker
 	For    time.Duration // maximum wait
 	// Waiting is called once, with the first LockError, when waiting begins.
@@ -20,7 +20,7 @@ const retryInterval = 500 * time.Millisecond
 
 // Acquire implements Locker. On timeout it returns the error of the last attempt; if ctx ends first, an
 // InterruptedRunError.
-func (p *Patient) Acquire(ctx context.Context) (Handle, error) {
+func (p *WaitingLocker) Acquire(ctx context.Context) (Handle, error) {
 	over := time.NewTimer(p.For)
 	defer over.Stop()
 	again := time.NewTicker(retryInterval)

@@ -24,7 +24,7 @@ func (l taken) Acquire(context.Context) (lease.Handle, error) {
 	return nil, nil
 }
 
-func TestPatient(t *testing.T) {
+func TestWaitingLocker(t *testing.T) {
 	held := model.Errorf(model.LockError, model.ClassTransient, "locked by 'other'")
 	misset := model.Errorf(model.LockError, model.ClassUser, "lock_ttl must be positive")
 	away := errors.New("no store")
@@ -53,7 +53,7 @@ func TestPatient(t *testing.T) {
 					defer cancel()
 				}
 				began, told := time.Now(), 0
-				p := &lease.Patient{Locker: taken{began.Add(c.free), c.refusal}, For: 10 * time.Second, Waiting: func(error) { told++ }}
+				p := &lease.WaitingLocker{Locker: taken{began.Add(c.free), c.refusal}, For: 10 * time.Second, Waiting: func(error) { told++ }}
 				_, err := p.Acquire(ctx)
 				if c.interrupted > 0 {
 					if !model.IsKind(err, model.InterruptedRunError) {

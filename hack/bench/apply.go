@@ -78,7 +78,7 @@ func (s *site) apply(ctx context.Context, c *ir.Compilation) (applied, error) {
 	}
 	began := time.Now()
 	result, err := s.engine.Apply(ctx, engine.ApplyRequest{
-		Compilation: c, Place: engine.Place{Partition: s.partition, Store: s.store, Locker: &lease.Stored{Records: s.store, Partition: s.partition, Times: times}}, Owner: owner, OnFailure: plan.OnFailureHalt,
+		Compilation: c, Place: engine.Place{Partition: s.partition, Store: s.store, Locker: &lease.StoreLocker{Records: s.store, Partition: s.partition, Times: times}}, Owner: owner, OnFailure: plan.OnFailureHalt,
 	})
 	took := time.Since(began)
 	if err != nil {

@@ -127,7 +127,7 @@ func (o *outage) compiled() *ir.Compilation {
 func (o *outage) apply() (*engine.Result, error) {
 	o.Helper()
 	return o.engine.Apply(o.Context(), engine.ApplyRequest{
-		Compilation: o.compiled(), Place: engine.Place{Partition: o.partition, Store: o.store, Locker: &lease.Stored{Records: o.store, Partition: o.partition, Times: lease.Times{TTL: time.Minute, Renew: 500 * time.Millisecond, Grace: 10 * time.Second}}}, OnFailure: plan.OnFailureRollback,
+		Compilation: o.compiled(), Place: engine.Place{Partition: o.partition, Store: o.store, Locker: &lease.StoreLocker{Records: o.store, Partition: o.partition, Times: lease.Times{TTL: time.Minute, Renew: 500 * time.Millisecond, Grace: 10 * time.Second}}}, OnFailure: plan.OnFailureRollback,
 		Owner: model.Owner{Installation: "test", Namespace: namespace, Partition: o.partition},
 	})
 }

@@ -26,15 +26,15 @@ type handle struct {
 }
 
 var (
-	_ lease.Handle    = (*handle)(nil)
-	_ lease.Observed  = (*handle)(nil)
-	_ lease.Successor = (*handle)(nil)
+	_ lease.Handle     = (*handle)(nil)
+	_ lease.Observable = (*handle)(nil)
+	_ lease.Successor  = (*handle)(nil)
 )
 
 // newHandle returns the handle of a Lease. asked is the time just before it was written.
 func newHandle(l *locker, fence model.Fence, written *v1.Lease, asked lease.Moment, left string) *handle {
 	h := &handle{locker: l, record: written, previousHolder: left}
-	h.Keeper = lease.NewKeeper(lease.Keeping{
+	h.Keeper = lease.NewKeeper(lease.KeeperConfig{
 		Fence: fence, Times: lease.Times{TTL: l.options.TTL, Renew: l.options.Renew, Grace: l.options.Grace},
 		Clock: l.lockClock(), Delay: l.options.Jitter, Renew: h.renew,
 		Text: func(why string) string {

@@ -184,7 +184,7 @@ func TestRenewalsAreTold(t *testing.T) {
 	f := &faults{LeasesGetter: w.client}
 	h := w.acquire(w.operator("pod", func(o *Options) { o.Client = f }))
 	told := make(chan error, 8)
-	h.(lease.Observed).Observe(func(r lease.Renewal) {
+	h.(lease.Observable).Observe(func(r lease.Renewal) {
 		told <- r.Err
 		panic("a sink that fails")
 	})

@@ -110,7 +110,7 @@ func TestLease(t *testing.T) {
 		change := func(o *Options) { o.LockSkewMargin = DefaultLockSkewMargin }
 		ours, theirs, partition := subject{open(t, dsn, change)}, open(t, dsn, change), uuid.NewString()
 		return leasetest.Subject{
-			Ours: &lease.Stored{Records: ours, Partition: partition, Times: times}, Theirs: &lease.Stored{Records: theirs, Partition: partition, Times: times},
+			Ours: &lease.StoreLocker{Records: ours, Partition: partition, Times: times}, Theirs: &lease.StoreLocker{Records: theirs, Partition: partition, Times: times},
 			Write: func(ctx context.Context, fence model.Fence) error {
 				return ours.Commit(ctx, partition, fence, state.Batch{PutRows: []*state.Row{{ID: "s:t:a"}}})
 			},

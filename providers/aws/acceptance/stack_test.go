@@ -73,7 +73,7 @@ func (s *stack) restart(found *state.Snapshot) {
 	times, err := lease.TimesOf(nil, nil)
 	s.must(err)
 	store, partition := memory.New(), s.owner.Partition
-	s.place = engine.Place{Partition: partition, Store: store, Locker: &lease.Stored{Records: store, Partition: partition, Times: times}}
+	s.place = engine.Place{Partition: partition, Store: store, Locker: &lease.StoreLocker{Records: store, Partition: partition, Times: times}}
 	lock, err := s.place.Locker.Acquire(s.Context())
 	s.must(err)
 	s.must(store.Commit(s.Context(), partition, lock.Fence(), state.Batch{
