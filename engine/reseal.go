@@ -29,7 +29,7 @@ type ImportSecrets interface {
 // missing row uids, to which sealed values are bound.
 func Imported(s ImportSecrets, newID func() string) func(context.Context, *state.Snapshot) error {
 	return func(_ context.Context, snapshot *state.Snapshot) error {
-		for _, row := range snapshot.Halves() {
+		for _, row := range snapshot.RowsAndPending() {
 			if row.RowUID == "" {
 				row.RowUID = newID()
 			}
@@ -72,7 +72,7 @@ func unsealable(from, to Place) error {
 
 // resealOutputs replaces every node output and stack output in s with the result of reseal.
 func resealOutputs(s *state.Snapshot, reseal func(v any, owner, field string) (any, error)) error {
-	for _, row := range s.Halves() {
+	for _, row := range s.RowsAndPending() {
 		for _, field := range slices.Sorted(maps.Keys(row.Outputs)) {
 			v, err := reseal(row.Outputs[field], row.RowUID, field)
 			if err != nil {

@@ -242,7 +242,7 @@ func older(t *testing.T, session engine.ImportSecrets, keep func(context.Context
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, statement := range statetest.OlderForm("text", "integer", true) {
+	for _, statement := range statetest.LegacySQL("text", "integer", true) {
 		if _, err := db.ExecContext(t.Context(), statement); err != nil {
 			t.Fatal(err)
 		}

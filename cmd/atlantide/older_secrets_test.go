@@ -36,7 +36,7 @@ func sealedOlder(t *testing.T, text string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, statement := range append(statetest.OlderForm("text", "integer", true), fmt.Sprintf(`update nodes set outputs_json = '{"result":{"$sealed":%q}}'`, sealed)) {
+	for _, statement := range append(statetest.LegacySQL("text", "integer", true), fmt.Sprintf(`update nodes set outputs_json = '{"result":{"$sealed":%q}}'`, sealed)) {
 		if _, err := db.ExecContext(t.Context(), statement); err != nil {
 			t.Fatal(err)
 		}

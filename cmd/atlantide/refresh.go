@@ -94,7 +94,7 @@ func (c *refreshCommand) refreshIn(ctx context.Context, w *workspace) error {
 		_, err := fmt.Fprintln(c.Out, c.Out.Styled(terminal.Faint, "the state records no resource; there is nothing to refresh"))
 		return err
 	}
-	if skipped := at.operatorOnly(); slices.ContainsFunc(snapshot.Halves(), func(row *state.Row) bool { return slices.Contains(skipped, row.Provider) }) {
+	if skipped := at.operatorOnly(); slices.ContainsFunc(snapshot.RowsAndPending(), func(row *state.Row) bool { return slices.Contains(skipped, row.Provider) }) {
 		c.Messages(c.format.json).Note("resources of the providers " + strings.Join(skipped, " and ") + " are not checked; only the operator reaches them")
 	}
 	c.runs.writes = c.write

@@ -71,7 +71,7 @@ func requireInstallKey(s *secrets.Session, recorded *state.Snapshot) error {
 
 // verifyInstallKey unseals every sealed value, to detect a key that exists but is the wrong one.
 func verifyInstallKey(s *secrets.Session, recorded *state.Snapshot) error {
-	for _, row := range recorded.Halves() {
+	for _, row := range recorded.RowsAndPending() {
 		for _, field := range slices.Sorted(maps.Keys(row.Outputs)) {
 			if _, err := s.Unseal(row.Outputs[field], row.RowUID, field); err != nil {
 				return fmt.Errorf("%s: %w", row.ID, err)
@@ -88,7 +88,7 @@ func verifyInstallKey(s *secrets.Session, recorded *state.Snapshot) error {
 
 // needsInstallKey reports whether a state holds a sealed value or a keyed digest.
 func needsInstallKey(s *state.Snapshot) bool {
-	for _, row := range s.Halves() {
+	for _, row := range s.RowsAndPending() {
 		if len(row.SecretDigests) > 0 || model.HoldsSealed(row.Outputs) {
 			return true
 		}

@@ -166,7 +166,7 @@ func (n *run) notDestroyed() string {
 
 // finalize deletes the Lease, ends the partition if it is still at serial, and removes the finalizer.
 // The Lease comes first, because a held one means that a run may still create resources.
-func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why state.Ending, event *notice.Notice) outcome {
+func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why state.EndReason, event *notice.Notice) outcome {
 	// Another replica may have finished this deletion, and a new Stack adopted the partition, before
 	// the serial was read. A later adoption moves the serial.
 	switch found, err := r.findPartition(ctx, sc); {
@@ -192,7 +192,7 @@ func (r *Reconciler) finalize(ctx context.Context, sc *scope, serial int64, why 
 	return r.removeFinalizer(ctx, sc, why, event)
 }
 
-func (r *Reconciler) removeFinalizer(ctx context.Context, sc *scope, why state.Ending, event *notice.Notice) outcome {
+func (r *Reconciler) removeFinalizer(ctx context.Context, sc *scope, why state.EndReason, event *notice.Notice) outcome {
 	remove := func(from *v1alpha1.Stack) error {
 		next := from.DeepCopy()
 		controllerutil.RemoveFinalizer(next, v1alpha1.Finalizer)

@@ -195,7 +195,7 @@ type overtakenState struct {
 	before func()
 }
 
-func (s overtakenState) DeletePartition(ctx context.Context, partition string, serial int64, why state.Ending) (bool, error) {
+func (s overtakenState) DeletePartition(ctx context.Context, partition string, serial int64, why state.EndReason) (bool, error) {
 	s.before()
 	return s.OperatorStore.DeletePartition(ctx, partition, serial, why)
 }

@@ -194,7 +194,7 @@ func TestVanishedLooksAgain(t *testing.T) {
 	r := l.operate().reconciler
 	for _, c := range []struct {
 		reason, name string
-		ended, want  state.Ending
+		ended, want  state.EndReason
 	}{
 		{"it was found vanished", "a", state.EndedVanished, state.EndedVanished},
 		{"it was let go", "b", state.EndedOrphaned, state.EndedOrphaned},

@@ -24,7 +24,7 @@ func (r *Reconciler) bind(ctx context.Context, sc *scope) error {
 	// If the database was lost, the id in status leads back to the Stack's files and ownership tags.
 	preferred := shownPartition(sc.stack)
 	p, readopted, err := r.Store.Bind(ctx, owner, preferred)
-	if found, ok := errors.AsType[*state.ElsewhereError](err); ok && len(found.Own) > 0 {
+	if found, ok := errors.AsType[*state.DuplicatePartitionError](err); ok && len(found.Own) > 0 {
 		// The store does not know which Stacks are gone. Once ended, an empty partition is no obstacle.
 		for i := range found.Own {
 			if _, err := r.endIfOwnerGone(ctx, &found.Own[i]); err != nil {
@@ -33,7 +33,7 @@ func (r *Reconciler) bind(ctx context.Context, sc *scope) error {
 		}
 		p, readopted, err = r.Store.Bind(ctx, owner, preferred)
 	}
-	if found, ok := errors.AsType[*state.ElsewhereError](err); ok {
+	if found, ok := errors.AsType[*state.DuplicatePartitionError](err); ok {
 		return &model.Error{Kind: model.StateError, Class: model.ClassUser, Cause: errElsewhere, Message: elsewhereText(found)}
 	}
 	if err != nil {
@@ -79,7 +79,7 @@ func shownPartition(stack *v1alpha1.Stack) string {
 var errElsewhere = errors.New("state of this namespace and name is recorded elsewhere")
 
 // elsewhereText says what exists, and what can be done about it.
-func elsewhereText(found *state.ElsewhereError) string {
+func elsewhereText(found *state.DuplicatePartitionError) string {
 	const refusal = "nothing is planned, so that nothing is made twice"
 	if len(found.Foreign) > 0 {
 		p, heartbeat := found.Foreign[0], "is running"

@@ -134,6 +134,6 @@ func TestStateInAnotherInstallation(t *testing.T) {
 }
 
 func TestElsewhereWarnsAgainstPurgingARestoredRecord(t *testing.T) {
-	text := elsewhereText(&state.ElsewhereError{Own: []state.Partition{{ID: "p", Resources: 2}}})
+	text := elsewhereText(&state.DuplicatePartitionError{Own: []state.Partition{{ID: "p", Resources: 2}}})
 	gomega.NewWithT(t).Expect(text).To(gomega.ContainSubstring("restored from a backup, do not purge"))
 }

@@ -26,7 +26,7 @@ type trace struct {
 
 func (t *trace) Commit(ctx context.Context, p string, fence model.Fence, b state.Batch) error {
 	step := "commit"
-	if b.Ahead {
+	if b.WriteAhead {
 		if err := t.gate(); err != nil {
 			return err
 		}

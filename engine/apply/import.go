@@ -126,7 +126,7 @@ func (m *Import) run(ctx context.Context, s *state.Snapshot, requests []ImportRe
 		return before(ref)
 	}
 	report := &ImportReport{Nodes: []ImportedNode{}}
-	kept := slices.DeleteFunc(s.Halves(), func(row *state.Row) bool {
+	kept := slices.DeleteFunc(s.RowsAndPending(), func(row *state.Row) bool {
 		return m.Force && slices.ContainsFunc(requests, func(r ImportRequest) bool { return r.NodeID == row.ID })
 	})
 	if err := m.sessions.checkAccounts(ctx, kept, x.values); err != nil {

@@ -95,7 +95,7 @@ func (j *journal) lockLossDuring(err error) error {
 // ahead commits a write-ahead batch. Its success also verifies the fence for the call that follows
 // (EX-18).
 func (j *journal) ahead(batch state.Batch) error {
-	batch.Ahead = true
+	batch.WriteAhead = true
 	return j.prove(func() error { return j.commit(batch) })
 }
 

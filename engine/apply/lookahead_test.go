@@ -149,7 +149,7 @@ type slowConfirmations struct {
 }
 
 func (s slowConfirmations) Commit(ctx context.Context, p string, f model.Fence, batch state.Batch) error {
-	if !batch.Ahead {
+	if !batch.WriteAhead {
 		<-s.gate
 	}
 	return s.Writer.Commit(ctx, p, f, batch)

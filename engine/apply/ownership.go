@@ -60,7 +60,7 @@ func (o *ownership) takeMarks(ctx context.Context, row *state.Row, inputs map[st
 	case owner.snapshot == nil:
 		return otherClaim{}, nil
 	}
-	for _, other := range owner.snapshot.Halves() {
+	for _, other := range owner.snapshot.RowsAndPending() {
 		if (!ours || other.ID != row.ID) && (other.ID == node || o.sameObject(other, row, inputs)) {
 			return otherClaim{text: fmt.Sprintf("it belongs to %s of %s", other.ID, owner.name), certain: true}, nil
 		}

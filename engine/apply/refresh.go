@@ -98,7 +98,7 @@ func (r *Refresh) run(ctx context.Context, g *graph.Graph, s *state.Snapshot) (*
 	defer r.sessions.close()
 	r.owners = &ownership{self: r.Owner, own: s, stacks: r.Stacks, schemas: r.Schemas}
 	seal := r.sealer(ctx, s)
-	if err := r.sessions.checkAccounts(ctx, s.Halves(), seal.values); err != nil {
+	if err := r.sessions.checkAccounts(ctx, s.RowsAndPending(), seal.values); err != nil {
 		return nil, r.Secrets.scrubbed(err)
 	}
 	var mu sync.Mutex

@@ -196,7 +196,7 @@ func (x *execution) openProviders() error {
 		return nil
 	}
 	// Unchanged rows count too, or a new node would be made in another account than its neighbours.
-	rows := slices.DeleteFunc(x.plan.Snapshot.Halves(), func(row *state.Row) bool { return !withAccounts[row.Provider] })
+	rows := slices.DeleteFunc(x.plan.Snapshot.RowsAndPending(), func(row *state.Row) bool { return !withAccounts[row.Provider] })
 	return x.sessions.checkAccounts(x.control.stopped, rows, x.resolver.before)
 }
 

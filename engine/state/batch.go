@@ -15,7 +15,7 @@ func Merge(batches ...Batch) Batch {
 	var rows, pending, outputs = changes[*Row]{}, changes[*PendingDestroy]{}, changes[Output]{}
 	ahead, installationID := false, ""
 	for _, b := range batches {
-		ahead = ahead || b.Ahead
+		ahead = ahead || b.WriteAhead
 		installationID = cmp.Or(b.InstallationID, installationID)
 		rows.remove(b.DeleteRows)
 		for _, r := range b.PutRows {
@@ -30,7 +30,7 @@ func Merge(batches ...Batch) Batch {
 			outputs[key] = change[Output]{put: true, value: o}
 		}
 	}
-	merged := Batch{SetOutputs: map[string]Output{}, Ahead: ahead, InstallationID: installationID}
+	merged := Batch{SetOutputs: map[string]Output{}, WriteAhead: ahead, InstallationID: installationID}
 	merged.PutRows, merged.DeleteRows = rows.list()
 	merged.PutPending, merged.DeletePending = pending.list()
 	for key, c := range outputs {

@@ -37,7 +37,7 @@ type OperatorStore interface { //nolint:interfacebloat // the whole contract
 	io.Closer
 	// Plans returns the plan records of the store's partitions.
 	Plans() Plans
-	// UnderPlan returns the store to use for applying a recorded plan. Its CheckFence, and its Commit of an Ahead
+	// UnderPlan returns the store to use for applying a recorded plan. Its CheckFence, and its Commit of a WriteAhead
 	// batch, succeed only while the plan is the partition's current one, is Applying under the fence's epoch and has
 	// the given hash (AP-25, LS-15). Otherwise they write nothing and return a PlanDriftError. Other batches need only
 	// the fence, so that results are always recorded.
@@ -75,7 +75,7 @@ type SealingKeys interface {
 	// RecordSealingKey is a compare-and-swap: it records id if the recorded id is still was ("" for none), and reports
 	// whether it did.
 	RecordSealingKey(ctx context.Context, was, id string) (recorded bool, err error)
-	// HoldsKeyed reports whether the installation's state contains anything that needs the sealing key: a sealed value
+	// NeedsSealingKey reports whether the installation's state contains anything that needs the sealing key: a sealed value
 	// or a secret digest. It scans all of that state.
-	HoldsKeyed(ctx context.Context) (holds bool, err error)
+	NeedsSealingKey(ctx context.Context) (holds bool, err error)
 }

@@ -41,21 +41,21 @@ type Hold struct {
 	Node   string // what is locked; "" = the whole partition
 	Holder string
 	Epoch  int64
-	// Lapses is true if the store expires the hold. It is false if the hold mirrors an external lock.
-	Lapses    bool
+	// Expires is true if the store expires the hold. It is false if the hold mirrors an external lock.
+	Expires   bool
 	Remaining time.Duration // time until expiry; zero or negative once expired
 }
 
 // Expired reports whether the hold has expired.
-func (h Hold) Expired() bool { return h.Lapses && h.Remaining <= 0 }
+func (h Hold) Expired() bool { return h.Expires && h.Remaining <= 0 }
 
 // Held returns the LockError for an attempt to take the lock while h exists.
 func (h Hold) Held() error {
 	until := "it does not end by itself"
 	switch {
-	case h.Lapses && h.Remaining > 0:
+	case h.Expires && h.Remaining > 0:
 		until = fmt.Sprintf("it ends in %s unless it is renewed", h.Remaining.Round(time.Second))
-	case h.Lapses:
+	case h.Expires:
 		until = "it has ended and may be taken in a moment"
 	}
 	what := "the state"

@@ -13,7 +13,7 @@ type Owners interface {
 	// that partition belongs to another installation.
 	PartitionOf(ctx context.Context, uid string) (*Partition, error)
 	// Bind is like PartitionOf, but assigns a partition to an owner that has none. Atomically, it
-	//   - fails with an ElsewhereError if a partition with this namespace and name is live, or still has resources and
+	//   - fails with a DuplicatePartitionError if a partition with this namespace and name is live, or still has resources and
 	//     either vanished or was orphaned in another installation;
 	//   - otherwise adopts the most recently orphaned partition, which increments its serial;
 	//   - otherwise creates one, with the id preferred if that is an unused UUID and a random id if not.
@@ -26,14 +26,14 @@ type Owners interface {
 // Owner identifies a Stack.
 type Owner struct{ Namespace, Name, UID string }
 
-// ElsewhereError is the cause of a failed Bind: a new partition would duplicate the resources recorded in the listed
+// DuplicatePartitionError is the cause of a failed Bind: a new partition would duplicate the resources recorded in the listed
 // ones (operator.md 1.14).
-type ElsewhereError struct {
+type DuplicatePartitionError struct {
 	Own     []Partition // of this installation
 	Foreign []ForeignPartition
 }
 
-func (e *ElsewhereError) Error() string {
+func (e *DuplicatePartitionError) Error() string {
 	return fmt.Sprintf("the state of this namespace and name is in %d other partition(s)", len(e.Own)+len(e.Foreign))
 }
 

@@ -24,7 +24,7 @@ type Partitions interface {
 	//
 	// Ending records why, increments the serial, fences remaining writers with a new epoch, and removes the stack
 	// names, outputs and plans. Rows and pending destroys remain as the record of orphaned resources.
-	DeletePartition(ctx context.Context, partition string, serial int64, why Ending) (ended bool, err error)
+	DeletePartition(ctx context.Context, partition string, serial int64, why EndReason) (ended bool, err error)
 	// BeginPurge prevents an ended partition from being adopted, so that its files can be deleted. It does nothing and
 	// returns false if the partition is live or no longer at serial.
 	BeginPurge(ctx context.Context, partition string, serial int64) (begun bool, err error)
@@ -51,21 +51,21 @@ type PartitionReader interface {
 	Unowned(ctx context.Context, namespace string, ids []string) (unowned []string, err error)
 }
 
-// Ending is the reason why a partition was ended.
-type Ending string
+// EndReason is the reason why a partition was ended.
+type EndReason string
 
-// Endings. A live partition has the empty Ending.
+// End reasons. A live partition has the empty EndReason.
 const (
 	// EndedOrphaned means that the owner released the partition and left its resources in place.
-	EndedOrphaned Ending = "orphaned"
+	EndedOrphaned EndReason = "orphaned"
 	// EndedDestroyed means that all its resources were destroyed.
-	EndedDestroyed Ending = "destroyed"
+	EndedDestroyed EndReason = "destroyed"
 	// EndedVanished means that the owner disappeared without releasing the partition.
-	EndedVanished Ending = "vanished"
+	EndedVanished EndReason = "vanished"
 	// EndedPurging means that a purge has begun, so the content may be incomplete.
-	EndedPurging Ending = "purging"
+	EndedPurging EndReason = "purging"
 	// EndedPurged means that the content was deleted, on request or because of its age.
-	EndedPurged Ending = "purged"
+	EndedPurged EndReason = "purged"
 )
 
 // Partition is the metadata of a partition.
@@ -74,7 +74,7 @@ type Partition struct {
 	Installation    string
 	Namespace, Name string // of the owner
 	OwnerUID        string // for an ended partition, its last owner
-	Ended           Ending
+	Ended           EndReason
 	EndedAt         time.Time // zero if the partition is live
 	Serial          int64
 	Resources       int // rows and pending destroys

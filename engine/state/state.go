@@ -82,8 +82,8 @@ type Snapshot struct {
 	InstallationID string
 }
 
-// Halves returns all rows sorted by id, followed by the old rows of unfinished replacements.
-func (s *Snapshot) Halves() []*Row {
+// RowsAndPending returns all rows sorted by id, followed by the old rows of unfinished replacements.
+func (s *Snapshot) RowsAndPending() []*Row {
 	rows := make([]*Row, 0, len(s.Rows)+len(s.Pending))
 	for _, id := range slices.Sorted(maps.Keys(s.Rows)) {
 		rows = append(rows, s.Rows[id])
@@ -104,9 +104,9 @@ type Batch struct {
 	RemoveOutputs []string // removed before SetOutputs lands
 	// InstallationID, if not empty, replaces the partition's, so that restored rows keep their owner.
 	InstallationID string
-	// Ahead marks a write-ahead batch, which precedes a provider's side effect. It commits only if CheckFence would
+	// WriteAhead marks a write-ahead batch, which precedes a provider's side effect. It commits only if CheckFence would
 	// succeed, including any conditions beyond the fence (EX-18).
-	Ahead bool
+	WriteAhead bool
 }
 
 // Reader reads one partition. A partition that was never written reads as empty with
@@ -124,7 +124,7 @@ type Reader interface {
 // (LS-13), or if Batch.CheckStorable rejects the batch. It is safe to retry a batch after a lost response.
 type Writer interface {
 	Commit(ctx context.Context, partition string, fence model.Fence, batch Batch) error
-	// CheckFence returns the error, or nil, that committing an Ahead batch with this fence would return. The engine
+	// CheckFence returns the error, or nil, that committing a WriteAhead batch with this fence would return. The engine
 	// calls it before a side effect that has no write-ahead row (EX-18).
 	CheckFence(ctx context.Context, partition string, fence model.Fence) error
 }

@@ -83,7 +83,7 @@ func remaining(h state.Hold) string {
 	switch {
 	case h.Expired():
 		return "expired"
-	case !h.Lapses:
+	case !h.Expires:
 		return "does not end by itself"
 	}
 	return fmt.Sprintf("%ds", int64(h.Remaining.Seconds()))

@@ -154,7 +154,7 @@ func (l *ledger) RecordSealingKey(_ context.Context, was, id string) (bool, erro
 	return true, nil
 }
 
-func (l *ledger) HoldsKeyed(context.Context) (bool, error) {
+func (l *ledger) NeedsSealingKey(context.Context) (bool, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.keyed, nil

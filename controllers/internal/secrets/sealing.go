@@ -96,7 +96,7 @@ func (s *sealing) make(ctx context.Context) (*corev1.Secret, error) {
 	}
 	holds := recorded != ""
 	if !holds {
-		if holds, err = s.records.HoldsKeyed(ctx); err != nil {
+		if holds, err = s.records.NeedsSealingKey(ctx); err != nil {
 			return nil, err
 		}
 	}

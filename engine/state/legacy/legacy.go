@@ -24,8 +24,8 @@ type Conn interface {
 	Exec(ctx context.Context, query string, args ...any) (affected int64, err error)
 }
 
-// Form accesses the legacy schema in one SQL dialect.
-type Form struct {
+// Schema accesses the legacy schema in one SQL dialect.
+type Schema struct {
 	// Columns is the query for the names of the columns of table nodes.
 	Columns string
 	// Now returns an SQL expression for the current Unix time in seconds.
@@ -44,13 +44,13 @@ const (
 )
 
 // Present reports whether the database has the legacy schema.
-func (f Form) Present(ctx context.Context, c Conn) (bool, error) {
-	columns, err := f.columns(ctx, c)
+func (sc Schema) Present(ctx context.Context, c Conn) (bool, error) {
+	columns, err := sc.columns(ctx, c)
 	return slices.Contains(columns, legacyColumn), err
 }
 
-func (f Form) columns(ctx context.Context, c Conn) (names []string, err error) {
-	err = c.Query(ctx, f.Columns, func(scan func(...any) error) error {
+func (sc Schema) columns(ctx context.Context, c Conn) (names []string, err error) {
+	err = c.Query(ctx, sc.Columns, func(scan func(...any) error) error {
 		var name string
 		err := scan(&name)
 		names = append(names, name)
@@ -60,15 +60,15 @@ func (f Form) columns(ctx context.Context, c Conn) (names []string, err error) {
 }
 
 // Serial reads the content version; 0 where none was written.
-func (f Form) Serial(ctx context.Context, c Conn) (serial int64, err error) {
-	text, err := f.meta(ctx, c, "serial")
+func (sc Schema) Serial(ctx context.Context, c Conn) (serial int64, err error) {
+	text, err := sc.meta(ctx, c, "serial")
 	if err != nil || text == "" {
 		return 0, err
 	}
 	return count(text)
 }
 
-func (f Form) meta(ctx context.Context, c Conn, key string) (value string, err error) {
+func (sc Schema) meta(ctx context.Context, c Conn, key string) (value string, err error) {
 	err = c.Query(ctx, "select value from meta where key = $1", func(scan func(...any) error) error { return scan(&value) }, key)
 	return value, err
 }
@@ -83,16 +83,16 @@ func count(text string) (int64, error) {
 
 // Load reads the whole state as the content of partition, without modifying the database. Columns missing in release
 // 0.3 are read as empty.
-func (f Form) Load(ctx context.Context, c Conn, partition string) (*state.Snapshot, error) {
-	columns, err := f.columns(ctx, c)
+func (sc Schema) Load(ctx context.Context, c Conn, partition string) (*state.Snapshot, error) {
+	columns, err := sc.columns(ctx, c)
 	if err != nil {
 		return nil, err
 	}
 	s := state.NewSnapshot()
-	if s.Serial, err = f.Serial(ctx, c); err != nil {
+	if s.Serial, err = sc.Serial(ctx, c); err != nil {
 		return nil, err
 	}
-	if err := f.loadOutputs(ctx, c, s); err != nil {
+	if err := sc.loadOutputs(ctx, c, s); err != nil {
 		return nil, err
 	}
 	namespace, err := uuid.Parse(partition)
@@ -118,14 +118,14 @@ func (f Form) Load(ctx context.Context, c Conn, partition string) (*state.Snapsh
 		s.AddRecorded(row)
 		return nil
 	})
-	if err == nil && f.Imported != nil && !slices.Contains(columns, refsColumn) {
-		err = f.Imported(ctx, s)
+	if err == nil && sc.Imported != nil && !slices.Contains(columns, refsColumn) {
+		err = sc.Imported(ctx, s)
 	}
 	return s, err
 }
 
-func (f Form) loadOutputs(ctx context.Context, c Conn, s *state.Snapshot) error {
-	text, err := f.meta(ctx, c, "outputs")
+func (sc Schema) loadOutputs(ctx context.Context, c Conn, s *state.Snapshot) error {
+	text, err := sc.meta(ctx, c, "outputs")
 	if err != nil || text == "" {
 		return err
 	}
@@ -169,7 +169,7 @@ func scanRow(scan func(...any) error) (*state.Row, error) {
 }
 
 // Drop drops the legacy tables. The caller must have read their content.
-func (f Form) Drop(ctx context.Context, c Conn) error {
+func (sc Schema) Drop(ctx context.Context, c Conn) error {
 	for _, table := range []string{"nodes", "meta", "locks"} {
 		if _, err := c.Exec(ctx, "drop table "+table); err != nil {
 			return err

@@ -14,46 +14,46 @@ const wholeStateKey = "*"
 
 // Take locks the whole state for ttl. Any unexpired lock of another holder is a LockError. Epochs come from the same
 // counter as the fences of legacy releases (ST-8a).
-func (f Form) Take(ctx context.Context, c Conn, holder string, ttl time.Duration) (model.Fence, error) {
+func (sc Schema) Take(ctx context.Context, c Conn, holder string, ttl time.Duration) (model.Fence, error) {
 	// Increment the counter first: its row lock serializes all lockers.
-	epoch, err := f.mint(ctx, c)
+	epoch, err := sc.mint(ctx, c)
 	if err != nil {
 		return model.Fence{}, err
 	}
-	holds, err := f.rows(ctx, c)
+	holds, err := sc.rows(ctx, c)
 	if err != nil {
 		return model.Fence{}, err
 	}
 	for _, h := range holds {
-		if h.Holder != holder && h.Remaining.Seconds() >= -f.Margin {
+		if h.Holder != holder && h.Remaining.Seconds() >= -sc.Margin {
 			return model.Fence{}, h.Held()
 		}
 	}
 	if _, err := c.Exec(ctx, "delete from locks"); err != nil {
 		return model.Fence{}, err
 	}
-	_, err = c.Exec(ctx, "insert into locks (node_id, owner, expires_at, fence) select n.id, cast($1 as text), "+f.Now()+" + cast($2 as double precision), cast($3 as bigint) from (select id from nodes union select '"+wholeStateKey+"') n",
+	_, err = c.Exec(ctx, "insert into locks (node_id, owner, expires_at, fence) select n.id, cast($1 as text), "+sc.Now()+" + cast($2 as double precision), cast($3 as bigint) from (select id from nodes union select '"+wholeStateKey+"') n",
 		holder, ttl.Seconds(), epoch)
 	return model.Fence{Epoch: epoch, Holder: holder}, err
 }
 
-func (f Form) mint(ctx context.Context, c Conn) (int64, error) {
+func (sc Schema) mint(ctx context.Context, c Conn) (int64, error) {
 	if _, err := c.Exec(ctx, "insert into meta (key, value) values ('fence', '0') on conflict (key) do nothing"); err != nil {
 		return 0, err
 	}
 	if _, err := c.Exec(ctx, "update meta set value = cast(cast(value as bigint) + 1 as text) where key = 'fence'"); err != nil {
 		return 0, err
 	}
-	text, err := f.meta(ctx, c, "fence")
+	text, err := sc.meta(ctx, c, "fence")
 	if err != nil {
 		return 0, err
 	}
 	return count(text)
 }
 
-// Minted returns the value of the fence counter.
-func (f Form) Minted(ctx context.Context, c Conn) (int64, error) {
-	text, err := f.meta(ctx, c, "fence")
+// LastEpoch returns the value of the fence counter.
+func (sc Schema) LastEpoch(ctx context.Context, c Conn) (int64, error) {
+	text, err := sc.meta(ctx, c, "fence")
 	if err != nil || text == "" {
 		return 0, err
 	}
@@ -61,30 +61,30 @@ func (f Form) Minted(ctx context.Context, c Conn) (int64, error) {
 }
 
 // Renew extends the lock. It returns false if fence no longer holds it.
-func (f Form) Renew(ctx context.Context, c Conn, fence model.Fence, ttl time.Duration) (bool, error) {
-	if held, err := f.Holds(ctx, c, fence); err != nil || !held {
+func (sc Schema) Renew(ctx context.Context, c Conn, fence model.Fence, ttl time.Duration) (bool, error) {
+	if held, err := sc.Holds(ctx, c, fence); err != nil || !held {
 		return false, err
 	}
-	_, err := c.Exec(ctx, "update locks set expires_at = "+f.Now()+" + cast($1 as double precision) where owner = $2 and fence = $3", ttl.Seconds(), fence.Holder, fence.Epoch)
+	_, err := c.Exec(ctx, "update locks set expires_at = "+sc.Now()+" + cast($1 as double precision) where owner = $2 and fence = $3", ttl.Seconds(), fence.Holder, fence.Epoch)
 	return err == nil, err
 }
 
 // Release drops the fence's hold, if it is still there.
-func (f Form) Release(ctx context.Context, c Conn, fence model.Fence) error {
+func (sc Schema) Release(ctx context.Context, c Conn, fence model.Fence) error {
 	_, err := c.Exec(ctx, "delete from locks where owner = $1 and fence = $2", fence.Holder, fence.Epoch)
 	return err
 }
 
 // Holds reports whether the fence holds the whole state.
-func (f Form) Holds(ctx context.Context, c Conn, fence model.Fence) (held bool, err error) {
+func (sc Schema) Holds(ctx context.Context, c Conn, fence model.Fence) (held bool, err error) {
 	err = c.Query(ctx, "select 1 from locks where node_id = '"+wholeStateKey+"' and owner = $1 and fence = $2",
 		func(func(...any) error) error { held = true; return nil }, fence.Holder, fence.Epoch)
 	return held && fence.Holder != "", err
 }
 
-// Listed returns all locks. A lock on the whole state is listed once, without its per-node rows.
-func (f Form) Listed(ctx context.Context, c Conn) ([]state.Hold, error) {
-	holds, err := f.rows(ctx, c)
+// ListLocks returns all locks. A lock on the whole state is listed once, without its per-node rows.
+func (sc Schema) ListLocks(ctx context.Context, c Conn) ([]state.Hold, error) {
+	holds, err := sc.rows(ctx, c)
 	var listed []state.Hold
 	owner := ""
 	for _, h := range holds { // '*' comes before every node id
@@ -99,8 +99,8 @@ func (f Form) Listed(ctx context.Context, c Conn) ([]state.Hold, error) {
 }
 
 // Break removes all locks of holder and mints a newer fence.
-func (f Form) Break(ctx context.Context, c Conn, holder string) (held bool, err error) {
-	if _, err := f.mint(ctx, c); err != nil {
+func (sc Schema) Break(ctx context.Context, c Conn, holder string) (held bool, err error) {
+	if _, err := sc.mint(ctx, c); err != nil {
 		return false, err
 	}
 	broken, err := c.Exec(ctx, "delete from locks where owner = $1", holder)
@@ -108,10 +108,10 @@ func (f Form) Break(ctx context.Context, c Conn, holder string) (held bool, err 
 }
 
 // rows returns the rows of table locks. The lock on the whole state has an empty Node.
-func (f Form) rows(ctx context.Context, c Conn) (holds []state.Hold, err error) {
-	err = c.Query(ctx, "select node_id, owner, fence, expires_at - "+f.Now()+" from locks order by case node_id when '"+wholeStateKey+"' then 0 else 1 end, node_id",
+func (sc Schema) rows(ctx context.Context, c Conn) (holds []state.Hold, err error) {
+	err = c.Query(ctx, "select node_id, owner, fence, expires_at - "+sc.Now()+" from locks order by case node_id when '"+wholeStateKey+"' then 0 else 1 end, node_id",
 		func(scan func(...any) error) error {
-			h := state.Hold{Lapses: true}
+			h := state.Hold{Expires: true}
 			var seconds float64
 			if err := scan(&h.Node, &h.Holder, &h.Epoch, &seconds); err != nil {
 				return err

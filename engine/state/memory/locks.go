@@ -69,7 +69,7 @@ func (s *Store) BreakLock(_ context.Context, name, holder string) (bool, error) 
 }
 
 func (p *partition) hold(now time.Time) state.Hold {
-	return state.Hold{Holder: p.fence.Holder, Epoch: p.fence.Epoch, Lapses: !p.ends.IsZero(), Remaining: p.ends.Sub(now)}
+	return state.Hold{Holder: p.fence.Holder, Epoch: p.fence.Epoch, Expires: !p.ends.IsZero(), Remaining: p.ends.Sub(now)}
 }
 
 func (s *Store) now() time.Time {

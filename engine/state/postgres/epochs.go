@@ -69,7 +69,7 @@ func (s *Store) ClearHolder(ctx context.Context, partition string, fence model.F
 		}
 		return s.writable(ctx)
 	}, func(ctx context.Context) error {
-		return s.writeLegacy(ctx, func(c conn) error { return s.form.Release(ctx, c, fence) })
+		return s.writeLegacy(ctx, func(c conn) error { return s.legacy.Release(ctx, c, fence) })
 	})
 }
 
@@ -121,7 +121,7 @@ func (s *Store) CheckFence(ctx context.Context, partition string, fence model.Fe
 		return err
 	}, func(ctx context.Context) error {
 		return s.readLegacy(ctx, func(c conn) error {
-			held, err := s.form.Holds(ctx, c, fence)
+			held, err := s.legacy.Holds(ctx, c, fence)
 			if err == nil && !held {
 				err = fenced(what, partition, "the run's lock is not the current one")
 			}

@@ -21,8 +21,8 @@ var (
 	errConverted = errors.New("the schema was converted")
 )
 
-func newForm(o Options) legacy.Form {
-	return legacy.Form{
+func newLegacySchema(o Options) legacy.Schema {
+	return legacy.Schema{
 		Columns: `select attname::text from pg_attribute where attrelid = to_regclass('nodes') and attnum > 0 and not attisdropped`,
 		Now:     func() string { return "cast(extract(epoch from clock_timestamp()) as double precision)" },
 		Margin:  o.LockSkewMargin.Seconds(), Imported: o.Imported,
@@ -32,7 +32,7 @@ func newForm(o Options) legacy.Form {
 // refuseLegacy returns errLegacySchema if an unversioned schema contains the legacy tables.
 func (s *Store) refuseLegacy(ctx context.Context) error {
 	return s.inTx(ctx, pgx.TxOptions{AccessMode: pgx.ReadOnly}, func(tx pgx.Tx) error {
-		older, err := s.form.Present(ctx, conn{tx})
+		older, err := s.legacy.Present(ctx, conn{tx})
 		if err == nil && older {
 			err = errLegacySchema
 		}
@@ -53,7 +53,7 @@ func (s *Store) writeLegacy(ctx context.Context, body func(c conn) error) error 
 
 func (s *Store) legacyTx(ctx context.Context, o pgx.TxOptions, body func(c conn) error) error {
 	err := s.inTx(ctx, o, func(tx pgx.Tx) error {
-		older, err := s.form.Present(ctx, conn{tx})
+		older, err := s.legacy.Present(ctx, conn{tx})
 		if err == nil && !older {
 			err = errConverted
 		}
@@ -105,27 +105,27 @@ func (s *Store) convert(ctx context.Context, what, partition string, fence model
 }
 
 func (s *Store) stillHeld(ctx context.Context, c conn, what, partition string, fence model.Fence) (*state.Snapshot, error) {
-	held, err := s.form.Holds(ctx, c, fence)
+	held, err := s.legacy.Holds(ctx, c, fence)
 	if err != nil {
 		return nil, err
 	}
 	if !held {
 		return nil, fenced(what, partition, "the run's lock is not the current one")
 	}
-	return s.form.Load(ctx, c, partition)
+	return s.legacy.Load(ctx, c, partition)
 }
 
 // rebuild replaces the legacy tables with current ones, preserving content and lock.
 func (s *Store) rebuild(ctx context.Context, c conn, partition string, fence model.Fence, content *state.Snapshot) error {
-	holds, err := s.form.Listed(ctx, c)
+	holds, err := s.legacy.ListLocks(ctx, c)
 	if err != nil {
 		return err
 	}
-	minted, err := s.form.Minted(ctx, c)
+	minted, err := s.legacy.LastEpoch(ctx, c)
 	if err != nil {
 		return err
 	}
-	if err := s.form.Drop(ctx, c); err != nil {
+	if err := s.legacy.Drop(ctx, c); err != nil {
 		return err
 	}
 	if err := createTables(ctx, c.tx); err != nil {

@@ -24,7 +24,7 @@ func (s olderSubject) Exec(ctx context.Context, query string) error {
 
 func (s olderSubject) Older(ctx context.Context) (older bool, err error) {
 	err = s.inTx(ctx, pgx.TxOptions{}, func(tx pgx.Tx) error {
-		older, err = s.form.Present(ctx, conn{tx})
+		older, err = s.legacy.Present(ctx, conn{tx})
 		return err
 	})
 	return older, err
@@ -36,14 +36,14 @@ func (s olderSubject) Locked(ctx context.Context, owner string) (n int, err erro
 }
 
 // ST-23.
-func TestOlderForm(t *testing.T) {
+func TestLegacySchema(t *testing.T) {
 	dsn := devenv.Database(t)
-	statetest.RunOlder(t, func(t *testing.T, first bool, backups *statetest.Backups) statetest.OlderSubject {
+	statetest.RunLegacy(t, func(t *testing.T, first bool, backups *statetest.Backups) statetest.LegacySubject {
 		schema := "older_" + strings.ReplaceAll(uuid.NewString(), "-", "_")
 		s := olderSubject{open(t, dsn, func(o *Options) {
 			o.Schema, o.Installation, o.Backup, o.Imported, o.LockSkewMargin = schema, state.CommandLineInstallation, backups.Keep, backups.Import, DefaultLockSkewMargin
 		})}
-		for _, statement := range append([]string{"create schema " + schema}, statetest.OlderForm("jsonb", "boolean", first)...) {
+		for _, statement := range append([]string{"create schema " + schema}, statetest.LegacySQL("jsonb", "boolean", first)...) {
 			if err := s.Exec(t.Context(), statement); err != nil {
 				t.Fatal(err)
 			}
@@ -53,9 +53,9 @@ func TestOlderForm(t *testing.T) {
 }
 
 // An operator that is pointed at such a schema changes nothing and says what to do.
-func TestOlderFormIsNoOperators(t *testing.T) {
+func TestLegacySchemaIsNoOperators(t *testing.T) {
 	s := olderSubject{open(t, devenv.Database(t), func(o *Options) { o.Schema = "public" })}
-	for _, statement := range statetest.OlderForm("jsonb", "boolean", false) {
+	for _, statement := range statetest.LegacySQL("jsonb", "boolean", false) {
 		if err := s.Exec(t.Context(), statement); err != nil {
 			t.Fatal(err)
 		}

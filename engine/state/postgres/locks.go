@@ -40,7 +40,7 @@ func (s *Store) TakeLock(ctx context.Context, partition, holder string, ttl time
 		return err
 	}, func(ctx context.Context) error {
 		return s.writeLegacy(ctx, func(c conn) (err error) {
-			fence, err = s.form.Take(ctx, c, holder, ttl)
+			fence, err = s.legacy.Take(ctx, c, holder, ttl)
 			return err
 		})
 	})
@@ -82,7 +82,7 @@ func (s *Store) RenewLock(ctx context.Context, partition string, fence model.Fen
 		return s.refusal(ctx, what, id, fence)
 	}, func(ctx context.Context) error {
 		return s.writeLegacy(ctx, func(c conn) error {
-			renewed, err := s.form.Renew(ctx, c, fence, ttl)
+			renewed, err := s.legacy.Renew(ctx, c, fence, ttl)
 			if err == nil && !renewed {
 				err = fenced(what, partition, "the run's lock is not the current one")
 			}
@@ -102,7 +102,7 @@ func (s *Store) Holds(ctx context.Context, partition string) (holds []state.Hold
 		return err
 	}), func(ctx context.Context) error {
 		return s.readLegacy(ctx, func(c conn) (err error) {
-			holds, err = s.form.Listed(ctx, c)
+			holds, err = s.legacy.ListLocks(ctx, c)
 			return err
 		})
 	})
@@ -118,7 +118,7 @@ func (s *Store) holds(ctx context.Context, id uuid.UUID) ([]state.Hold, error) {
 		return nil, nil
 	}
 	if seconds != nil {
-		h.Lapses, h.Remaining = true, time.Duration(*seconds*float64(time.Second))
+		h.Expires, h.Remaining = true, time.Duration(*seconds*float64(time.Second))
 	}
 	return []state.Hold{h}, err
 }
@@ -142,7 +142,7 @@ func (s *Store) BreakLock(ctx context.Context, partition, holder string) (held b
 		return s.writable(ctx)
 	}, func(ctx context.Context) error {
 		return s.writeLegacy(ctx, func(c conn) (err error) {
-			held, err = s.form.Break(ctx, c, holder)
+			held, err = s.legacy.Break(ctx, c, holder)
 			return err
 		})
 	})

@@ -118,7 +118,7 @@ func TestNewerSchema(t *testing.T) {
 		"CheckFence": func() error { return running.CheckFence(ctx, partition, first) },
 		"UnderPlan":  func() error { return running.UnderPlan(plan.ID, plan.Hash).CheckFence(ctx, partition, first) },
 		"UnderPlan, a write": func() error {
-			return running.UnderPlan(plan.ID, plan.Hash).Commit(ctx, partition, first, state.Batch{DeleteRows: []string{"s:t:a"}, Ahead: true})
+			return running.UnderPlan(plan.ID, plan.Hash).Commit(ctx, partition, first, state.Batch{DeleteRows: []string{"s:t:a"}, WriteAhead: true})
 		},
 		"Mint":                                 func() error { _, err := running.Mint(ctx, partition); return err },
 		"Claim":                                func() error { return running.Claim(ctx, partition, model.Fence{Epoch: next, Holder: "b"}, "x", 9) },
@@ -162,7 +162,7 @@ func TestNewerSchema(t *testing.T) {
 		t.Errorf("something was written (-before +after):\n%s", diff)
 	}
 
-	reads := []string{"Load", "Serial", "Holds", "Checks", "Marked", "SealingKey", "HoldsKeyed", "Partition", "PartitionsNamed", "LivePartitions", "Orphans", "OrphansBefore",
+	reads := []string{"Load", "Serial", "Holds", "Checks", "Marked", "SealingKey", "NeedsSealingKey", "Partition", "PartitionsNamed", "LivePartitions", "Orphans", "OrphansBefore",
 		"Unowned", "LatestRuns", "RunEvents", "PartitionOf", "StackPartitions", "Plans.Current", "Plans", "Close", "Label"}
 	for prefix, value := range map[string]any{"": running, "Plans.": running.Plans()} {
 		for m := range reflect.TypeOf(value).Methods() {

@@ -37,7 +37,7 @@ func TestPartitionsNamedBehindManyThatEnded(t *testing.T) {
 	vanished, serial := statetest.FilledPartition(t, s, "a", "web", 1)
 	statetest.EndPartition(t, s, vanished, serial, state.EndedVanished)
 	lives, _ := statetest.FilledPartition(t, s, "a", "web", 1)
-	for _, why := range []state.Ending{state.EndedOrphaned, state.EndedDestroyed, state.EndedPurged} {
+	for _, why := range []state.EndReason{state.EndedOrphaned, state.EndedDestroyed, state.EndedPurged} {
 		exec(t, s, `insert into partitions (id, installation, namespace, name, created_at, deleted_at, ended_by)
 			select gen_random_uuid(), $1, 'a', 'web', now() - interval '1 day', now(), $2 from generate_series(1, 101)`, installation, string(why))
 	}
@@ -59,7 +59,7 @@ func TestEndingsOfTheReleaseBefore(t *testing.T) {
 		exec(t, s, "insert into partitions (id, installation, namespace, name, deleted_at) values ($1, $2, 'a', 'web', case when $3 then now() end)", id, installation, deleted)
 	}
 	exec(t, s, "insert into pending_destroys (partition_id, node_id, row, mode) values ($1, 'n', '{}', '')", left)
-	for id, want := range map[string]state.Ending{left: state.EndedOrphaned, destroyed: state.EndedDestroyed, lives: ""} {
+	for id, want := range map[string]state.EndReason{left: state.EndedOrphaned, destroyed: state.EndedDestroyed, lives: ""} {
 		if p, err := s.Partition(ctx, id); err != nil || p.Ended != want {
 			t.Errorf("%+v, want ended %q; %v", p, want, err)
 		}

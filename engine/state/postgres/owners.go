@@ -75,7 +75,7 @@ func (s *Store) refuseElsewhere(ctx context.Context, tx pgx.Tx, owner state.Owne
 	if err != nil {
 		return err
 	}
-	found := &state.ElsewhereError{}
+	found := &state.DuplicatePartitionError{}
 	var p state.ForeignPartition
 	tag, err := pgx.ForEachRow(rows, append(partitionFields(&p.Partition), &p.Silent), func() error {
 		if p.Installation == s.options.Installation {

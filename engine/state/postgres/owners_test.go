@@ -41,7 +41,7 @@ func TestHeartbeatGrowsOld(t *testing.T) {
 	exec(t, s, "insert into partitions (id, installation, namespace, name) values (gen_random_uuid(), 'other', 'a', 'web')")
 	exec(t, s, "insert into heartbeats values ('other', now() - interval '1 minute', '1 minute')")
 	_, _, err := s.Bind(t.Context(), state.Owner{Namespace: "a", Name: "web", UID: "u"}, "")
-	if found, ok := errors.AsType[*state.ElsewhereError](err); !ok || !found.Foreign[0].Silent {
+	if found, ok := errors.AsType[*state.DuplicatePartitionError](err); !ok || !found.Foreign[0].Silent {
 		t.Errorf("%+v, %v", found, err)
 	}
 }

@@ -60,7 +60,7 @@ func (s *Store) checkPartition(ctx context.Context, id uuid.UUID) (found bool, e
 }
 
 // DeletePartition implements state.Partitions.
-func (s *Store) DeletePartition(ctx context.Context, partition string, serial int64, why state.Ending) (ended bool, err error) {
+func (s *Store) DeletePartition(ctx context.Context, partition string, serial int64, why state.EndReason) (ended bool, err error) {
 	id, err := parsePartition(partition)
 	if err != nil {
 		return false, err

@@ -15,7 +15,7 @@ import (
 func (s *Store) UnderPlan(planID, hash string) state.Store {
 	u := underPlan{Store: s, plan: &runningPlan{id: planID, hash: hash}}
 	u.group = group.New(func(ctx context.Context, partition string, fence model.Fence, batch state.Batch) error {
-		if !batch.Ahead {
+		if !batch.WriteAhead {
 			return s.commit(ctx, partition, fence, batch)
 		}
 		return s.commitUnder(ctx, partition, fence, batch, u.plan)

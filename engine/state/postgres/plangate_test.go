@@ -51,7 +51,7 @@ func TestUnderPlanCosts(t *testing.T) {
 	if queries.Load() != 1 || writes.Load() != 0 {
 		t.Errorf("a probe takes %d queries and %d writes", queries.Load(), writes.Load())
 	}
-	wantVerdict(t, "a write ahead", run.Commit(t.Context(), f.ID, fence, state.Batch{PutRows: []*state.Row{{ID: "s:t:a"}}, Ahead: true}), "")
+	wantVerdict(t, "a write ahead", run.Commit(t.Context(), f.ID, fence, state.Batch{PutRows: []*state.Row{{ID: "s:t:a"}}, WriteAhead: true}), "")
 	if queries.Load() != 1 || writes.Load() != 1 {
 		t.Errorf("with a write ahead it is %d queries and %d writes", queries.Load(), writes.Load())
 	}

@@ -25,7 +25,7 @@ func (s *Store) Serial(ctx context.Context, partition string) (serial int64, err
 	}), func(ctx context.Context) error {
 		return s.readLegacy(ctx, func(c conn) (err error) {
 			if partition == state.CommandLinePartition {
-				serial, err = s.form.Serial(ctx, c)
+				serial, err = s.legacy.Serial(ctx, c)
 			}
 			return err
 		})
@@ -57,7 +57,7 @@ func (s *Store) Load(ctx context.Context, partition string) (snapshot *state.Sna
 	}), func(ctx context.Context) error {
 		return s.readLegacy(ctx, func(c conn) (err error) {
 			if snapshot = state.NewSnapshot(); partition == state.CommandLinePartition {
-				snapshot, err = s.form.Load(ctx, c, partition)
+				snapshot, err = s.legacy.Load(ctx, c, partition)
 			}
 			return err
 		})

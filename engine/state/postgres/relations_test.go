@@ -34,7 +34,7 @@ func TestOnlyTablesAreRead(t *testing.T) {
 			made := open(t, dsn, change)
 			statements := c.statements
 			if c.legacyTx {
-				statements = slices.Concat([]string{"create schema " + schema}, statetest.OlderForm("jsonb", "boolean", true), c.statements)
+				statements = slices.Concat([]string{"create schema " + schema}, statetest.LegacySQL("jsonb", "boolean", true), c.statements)
 			} else {
 				statetest.TakeEpoch(t, made, statetest.NewPartition(t, made), "before")
 			}

@@ -40,8 +40,8 @@ func (s *Store) RecordSealingKey(ctx context.Context, was, id string) (recorded 
 	return recorded, err
 }
 
-// HoldsKeyed implements state.SealingKeys.
-func (s *Store) HoldsKeyed(ctx context.Context) (holds bool, err error) {
+// NeedsSealingKey implements state.SealingKeys.
+func (s *Store) NeedsSealingKey(ctx context.Context) (holds bool, err error) {
 	err = s.read(ctx, "look for what needs the sealing key", func(ctx context.Context) error {
 		return s.pool.QueryRow(asQuery(ctx), `
 			with mine as (select id from partitions where installation = $1)

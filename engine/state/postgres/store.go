@@ -44,7 +44,7 @@ type Options struct {
 	// Backup saves the content of a legacy schema before the first locked write converts it. An error aborts the
 	// conversion. If it is nil, a legacy schema is read-only.
 	Backup func(ctx context.Context, s *state.Snapshot) error
-	// Imported converts the secrets of release 0.3; see legacy.Form.
+	// Imported converts the secrets of release 0.3; see legacy.Schema.
 	Imported func(ctx context.Context, s *state.Snapshot) error
 }
 
@@ -56,7 +56,7 @@ const DefaultLockSkewMargin = 30 * time.Second
 type Store struct {
 	pool    *pgxpool.Pool
 	options Options
-	form    legacy.Form
+	legacy  legacy.Schema
 	group   *group.Writer
 
 	migrated  atomic.Bool   // the schema was up to date when last checked
@@ -99,7 +99,7 @@ func Open(ctx context.Context, dsn string, o Options) (*Store, error) {
 	if err != nil {
 		return nil, failure("open the state store", err)
 	}
-	s := &Store{pool: pool, options: o, form: newForm(o), migrating: make(chan struct{}, 1)}
+	s := &Store{pool: pool, options: o, legacy: newLegacySchema(o), migrating: make(chan struct{}, 1)}
 	s.group = group.New(s.commit)
 	return s, nil
 }

@@ -67,7 +67,7 @@ func (s *Store) CheckFence(ctx context.Context, partition string, fence model.Fe
 	}
 	failed := s.do(ctx, "check the lock of partition "+partition, check, func(ctx context.Context) error {
 		return s.readLegacy(ctx, func(ctx context.Context, c conn) error {
-			held, failed := s.form.Holds(ctx, c, fence)
+			held, failed := s.legacy.Holds(ctx, c, fence)
 			if err = nil; !held {
 				err = fenced(partition, "the run's lock is not the current one")
 			}

@@ -14,8 +14,8 @@ import (
 // errConverted means that this or another process has converted the legacy file.
 var errConverted = errors.New("the file was converted")
 
-func newForm(o Options) legacy.Form {
-	return legacy.Form{
+func newLegacySchema(o Options) legacy.Schema {
+	return legacy.Schema{
 		Columns:  "select name from pragma_table_info('nodes')",
 		Now:      func() string { return fmt.Sprintf("%.6f", float64(o.Now().UnixMicro())/1e6) },
 		Imported: o.Imported,
@@ -86,27 +86,27 @@ func (s *Store) convert(ctx context.Context, partition string, fence model.Fence
 }
 
 func (s *Store) stillHeld(ctx context.Context, c conn, partition string, fence model.Fence) (*state.Snapshot, error) {
-	held, err := s.form.Holds(ctx, c, fence)
+	held, err := s.legacy.Holds(ctx, c, fence)
 	if err != nil {
 		return nil, err
 	}
 	if !held {
 		return nil, fenced(partition, "the run's lock is not the current one")
 	}
-	return s.form.Load(ctx, c, partition)
+	return s.legacy.Load(ctx, c, partition)
 }
 
 // rebuild replaces the legacy tables with current ones, preserving content, lock and serial.
 func (s *Store) rebuild(ctx context.Context, c conn, partition string, fence model.Fence, content *state.Snapshot) error {
-	holds, err := s.form.Listed(ctx, c)
+	holds, err := s.legacy.ListLocks(ctx, c)
 	if err != nil {
 		return err
 	}
-	minted, err := s.form.Minted(ctx, c)
+	minted, err := s.legacy.LastEpoch(ctx, c)
 	if err != nil {
 		return err
 	}
-	if err := s.form.Drop(ctx, c); err != nil {
+	if err := s.legacy.Drop(ctx, c); err != nil {
 		return err
 	}
 	now := s.options.Now()

@@ -28,7 +28,7 @@ func (s olderSubject) Older(ctx context.Context) (older bool, err error) {
 		return false, err
 	}
 	err = s.inTx(ctx, db, &sql.TxOptions{ReadOnly: true}, func(tx *sql.Tx) error {
-		older, err = s.form.Present(ctx, conn{tx})
+		older, err = s.legacy.Present(ctx, conn{tx})
 		return err
 	})
 	return older, err
@@ -45,7 +45,7 @@ func (s olderSubject) Locked(ctx context.Context, owner string) (n int, err erro
 
 func newOlder(t *testing.T, first bool, change func(*Options)) olderSubject {
 	s := olderSubject{open(t, "", change)}
-	for _, statement := range statetest.OlderForm("text", "integer", first) {
+	for _, statement := range statetest.LegacySQL("text", "integer", first) {
 		if err := s.Exec(t.Context(), statement); err != nil {
 			t.Fatal(err)
 		}
@@ -54,14 +54,14 @@ func newOlder(t *testing.T, first bool, change func(*Options)) olderSubject {
 }
 
 // ST-23.
-func TestOlderForm(t *testing.T) {
-	statetest.RunOlder(t, func(t *testing.T, first bool, backups *statetest.Backups) statetest.OlderSubject {
+func TestLegacySchema(t *testing.T) {
+	statetest.RunLegacy(t, func(t *testing.T, first bool, backups *statetest.Backups) statetest.LegacySubject {
 		return newOlder(t, first, func(o *Options) { o.Backup, o.Imported = backups.Keep, backups.Import })
 	})
 }
 
 // A file of the older form is never converted without a backup.
-func TestOlderFormWithoutABackup(t *testing.T) {
+func TestLegacySchemaWithoutABackup(t *testing.T) {
 	s := newOlder(t, false, func(*Options) {})
 	fence := take(t, s.Store, "run")
 	if err := s.Commit(t.Context(), partition, fence, state.Batch{}); !model.IsKind(err, model.StateError) || model.ClassOf(err) != model.ClassUser {

@@ -18,7 +18,7 @@ type record struct {
 }
 
 func (r record) hold(now time.Time) state.Hold {
-	return state.Hold{Holder: r.current.Holder, Epoch: r.current.Epoch, Lapses: r.ends.Valid, Remaining: time.UnixMicro(r.ends.Int64).Sub(now)}
+	return state.Hold{Holder: r.current.Holder, Epoch: r.current.Epoch, Expires: r.ends.Valid, Remaining: time.UnixMicro(r.ends.Int64).Sub(now)}
 }
 
 func readLock(ctx context.Context, tx *sql.Tx, partition string) (r record, found bool, err error) {
@@ -59,7 +59,7 @@ func (s *Store) TakeLock(ctx context.Context, partition, holder string, ttl time
 		})
 	}, func(ctx context.Context) error {
 		return s.writeLegacy(ctx, func(ctx context.Context, c conn) (err error) {
-			fence, err = s.form.Take(ctx, c, holder, ttl)
+			fence, err = s.legacy.Take(ctx, c, holder, ttl)
 			return err
 		})
 	})
@@ -82,7 +82,7 @@ func (s *Store) RenewLock(ctx context.Context, partition string, fence model.Fen
 		})
 	}, func(ctx context.Context) error {
 		return s.writeLegacy(ctx, func(ctx context.Context, c conn) error {
-			renewed, err := s.form.Renew(ctx, c, fence, ttl)
+			renewed, err := s.legacy.Renew(ctx, c, fence, ttl)
 			if err == nil && !renewed {
 				err = fenced(partition, "the run's lock is not the current one")
 			}
@@ -99,7 +99,7 @@ func (s *Store) ClearHolder(ctx context.Context, partition string, fence model.F
 			return err
 		})
 	}, func(ctx context.Context) error {
-		return s.writeLegacy(ctx, func(ctx context.Context, c conn) error { return s.form.Release(ctx, c, fence) })
+		return s.writeLegacy(ctx, func(ctx context.Context, c conn) error { return s.legacy.Release(ctx, c, fence) })
 	})
 }
 
@@ -115,7 +115,7 @@ func (s *Store) Holds(ctx context.Context, partition string) (holds []state.Hold
 		})
 	}, func(ctx context.Context) error {
 		return s.readLegacy(ctx, func(ctx context.Context, c conn) (err error) {
-			holds, err = s.form.Listed(ctx, c)
+			holds, err = s.legacy.ListLocks(ctx, c)
 			return err
 		})
 	})
@@ -132,7 +132,7 @@ func (s *Store) BreakLock(ctx context.Context, partition, holder string) (held b
 		})
 	}, func(ctx context.Context) error {
 		return s.writeLegacy(ctx, func(ctx context.Context, c conn) (err error) {
-			held, err = s.form.Break(ctx, c, holder)
+			held, err = s.legacy.Break(ctx, c, holder)
 			return err
 		})
 	})

@@ -23,7 +23,7 @@ func (s *Store) Serial(ctx context.Context, partition string) (serial int64, err
 	}, func(ctx context.Context) error {
 		return s.readLegacy(ctx, func(ctx context.Context, c conn) (err error) {
 			if partition == state.CommandLinePartition {
-				serial, err = s.form.Serial(ctx, c)
+				serial, err = s.legacy.Serial(ctx, c)
 			}
 			return err
 		})
@@ -55,7 +55,7 @@ func (s *Store) Load(ctx context.Context, partition string) (*state.Snapshot, er
 	}, func(ctx context.Context) error {
 		return s.readLegacy(ctx, func(ctx context.Context, c conn) (err error) {
 			if partition == state.CommandLinePartition {
-				snapshot, err = s.form.Load(ctx, c, partition)
+				snapshot, err = s.legacy.Load(ctx, c, partition)
 			}
 			return err
 		})

@@ -33,7 +33,7 @@ type Options struct {
 	// Backup saves the content of a legacy file before the first locked write converts it. An error aborts the
 	// conversion. If it is nil, a legacy file is read-only.
 	Backup func(ctx context.Context, s *state.Snapshot) error
-	// Imported converts the secrets of release 0.3; see legacy.Form.
+	// Imported converts the secrets of release 0.3; see legacy.Schema.
 	Imported func(ctx context.Context, s *state.Snapshot) error
 	// Observe is called after every committed transaction. It may be nil.
 	Observe func()
@@ -42,7 +42,7 @@ type Options struct {
 // Store implements state.Backend. It is safe for concurrent use.
 type Store struct {
 	options Options
-	form    legacy.Form
+	legacy  legacy.Schema
 	group   *group.Writer
 
 	mu   sync.Mutex
@@ -72,7 +72,7 @@ func New(o Options) *Store {
 		o.Observe = func() {}
 	}
 	s := &Store{options: o}
-	s.form = newForm(o)
+	s.legacy = newLegacySchema(o)
 	s.group = group.New(s.commit)
 	return s
 }
@@ -252,7 +252,7 @@ func (s *Store) writeExisting(ctx context.Context, body func(ctx context.Context
 }
 
 func (s *Store) refuseLegacy(ctx context.Context, tx *sql.Tx) error {
-	older, err := s.form.Present(ctx, conn{tx})
+	older, err := s.legacy.Present(ctx, conn{tx})
 	if err == nil && older {
 		err = errLegacySchema
 	}

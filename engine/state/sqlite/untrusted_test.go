@@ -21,7 +21,7 @@ func TestOnlyTablesAreRead(t *testing.T) {
 		return append([]string{"pragma writable_schema = on"}, statements...)
 	}
 	older := func(statements ...string) []string {
-		return append(statetest.OlderForm("text", "integer", true), statements...)
+		return append(statetest.LegacySQL("text", "integer", true), statements...)
 	}
 	for _, c := range []struct {
 		reason, mentions string

@@ -8,7 +8,7 @@
 //   - locks.go: RunLocks, for state.Locks
 //   - identity.go: the installation id test of RunLocks
 //   - marks.go: RunMarks, for state.Marks
-//   - legacy.go: RunOlder, for the legacy schema
+//   - legacy.go: RunLegacy, for the legacy schema
 //   - operator.go: RunOperator, for state.OperatorStore
 //
 // Parts of RunOperator:

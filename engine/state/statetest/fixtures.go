@@ -65,7 +65,7 @@ func FilledPartition(t testing.TB, s state.OperatorStore, namespace, name string
 }
 
 // EndPartition ends a partition that is at this serial.
-func EndPartition(t testing.TB, s state.OperatorStore, id string, serial int64, why state.Ending) {
+func EndPartition(t testing.TB, s state.OperatorStore, id string, serial int64, why state.EndReason) {
 	t.Helper()
 	if ended, err := s.DeletePartition(t.Context(), id, serial, why); err != nil || !ended {
 		t.Fatalf("ended %v, %v", ended, err)

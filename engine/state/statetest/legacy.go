@@ -17,8 +17,8 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// OlderSubject is a store over a database that an older release wrote (ST-3).
-type OlderSubject interface {
+// LegacySubject is a store over a database that an older release wrote (ST-3).
+type LegacySubject interface {
 	state.Store
 	state.Locks
 	// Exec runs SQL directly on the database.
@@ -50,9 +50,9 @@ func (b *Backups) Import(context.Context, *state.Snapshot) error {
 	return nil
 }
 
-// OlderForm returns the SQL that creates a state of release 0.4, or of 0.3 if first is set. json and truth are the
+// LegacySQL returns the SQL that creates a state of release 0.4, or of 0.3 if first is set. json and truth are the
 // database's JSON and boolean types.
-func OlderForm(json, truth string, first bool) []string {
+func LegacySQL(json, truth string, first bool) []string {
 	columns, names, values := "", "", ""
 	if !first {
 		columns = fmt.Sprintf(", ref_digests_json %s not null default '{}', depends_on_json %s not null default '[]'", json, json)
@@ -77,7 +77,7 @@ func OlderForm(json, truth string, first bool) []string {
 	}
 }
 
-// olderContent returns what OlderForm holds.
+// olderContent returns what LegacySQL holds.
 func olderContent(first bool) *state.Snapshot {
 	row := func(id, status string) *state.Row {
 		r := &state.Row{ID: id, Type: "local.File", Provider: "local", ProviderVersion: "0.4.0", InputHash: "ab", Status: status, PreventDestroy: true,
@@ -97,8 +97,8 @@ func olderContent(first bool) *state.Snapshot {
 	return s
 }
 
-// RunOlder runs the legacy schema suite. Each test gets its own database, created by OlderForm.
-func RunOlder(t *testing.T, newStore func(t *testing.T, first bool, backups *Backups) OlderSubject) {
+// RunLegacy runs the legacy schema suite. Each test gets its own database, created by LegacySQL.
+func RunLegacy(t *testing.T, newStore func(t *testing.T, first bool, backups *Backups) LegacySubject) {
 	for name, test := range map[string]func(*older){
 		"ReadAsItIs": readAsItIs, "LockConvertsNothing": lockConvertsNothing, "HoldsOfOthers": holdsOfOthers, "FirstWriteConverts": firstWriteConverts,
 		"BackupFails": backupFails, "StaleRun": staleRun, "BreakOne": breakOne,
@@ -106,7 +106,7 @@ func RunOlder(t *testing.T, newStore func(t *testing.T, first bool, backups *Bac
 		for _, first := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/%s", name, map[bool]string{false: "0.4", true: "0.3"}[first]), func(t *testing.T) {
 				o := &older{T: t, ctx: t.Context(), first: first}
-				o.OlderSubject = newStore(t, first, &o.backups)
+				o.LegacySubject = newStore(t, first, &o.backups)
 				test(o)
 			})
 		}
@@ -115,7 +115,7 @@ func RunOlder(t *testing.T, newStore func(t *testing.T, first bool, backups *Bac
 
 type older struct {
 	*testing.T
-	OlderSubject
+	LegacySubject
 	ctx     context.Context
 	first   bool
 	backups Backups

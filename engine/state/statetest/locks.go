@@ -92,7 +92,7 @@ func firstTake(l *locks) {
 	l.must("a write", l.write(fence, "s:local.File:a"))
 	l.must("the probe", l.CheckFence(l.ctx, partitionA, fence))
 	holds := l.holds()
-	if len(holds) != 1 || holds[0].Holder != "a" || holds[0].Epoch != fence.Epoch || !holds[0].Lapses || holds[0].Remaining > ttl || holds[0].Remaining < ttl-10*time.Minute {
+	if len(holds) != 1 || holds[0].Holder != "a" || holds[0].Epoch != fence.Epoch || !holds[0].Expires || holds[0].Remaining > ttl || holds[0].Remaining < ttl-10*time.Minute {
 		l.Errorf("holds %+v", holds)
 	}
 }

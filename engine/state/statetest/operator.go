@@ -54,7 +54,7 @@ func operatorTests() map[string]func(testing.TB, NewDatabase) {
 		"LoadLimit":                  testLoadLimit,
 		"EndingUnmarks":              testEndingUnmarks,
 		"SealingKey":                 testSealingKey,
-		"HoldsKeyed":                 testHoldsKeyed,
+		"NeedsSealingKey":            testHoldsKeyed,
 		"PlanRoundTrip":              testPlanRoundTrip,
 		"ProposalWithoutID":          testProposalWithoutID,
 		"Propose":                    testPropose,

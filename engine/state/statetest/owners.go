@@ -33,7 +33,7 @@ func testBind(t testing.TB, fresh NewDatabase) {
 		reason           string
 		by               state.OperatorStore // that has an earlier partition of the name
 		nodes            int
-		ended            state.Ending
+		ended            state.EndReason
 		adopted, refused bool
 	}{
 		{"an orphan is adopted", ours, 1, state.EndedOrphaned, true, false},
@@ -51,7 +51,7 @@ func testBind(t testing.TB, fresh NewDatabase) {
 			EndPartition(t, c.by, earlier, serial, c.ended)
 		}
 		p, adopted, err := ours.Bind(t.Context(), owner, earlier)
-		found, refused := errors.AsType[*state.ElsewhereError](err)
+		found, refused := errors.AsType[*state.DuplicatePartitionError](err)
 		owned, lookErr := ours.PartitionOf(t.Context(), owner.UID)
 		switch {
 		case refused != c.refused, adopted != c.adopted, (err != nil) != refused, lookErr != nil, (owned == nil) != refused:
@@ -167,7 +167,7 @@ func testHeartbeat(t testing.TB, fresh NewDatabase) {
 	} {
 		wantKind(t, "a heartbeat", c.beating.Heartbeat(t.Context(), c.validFor), "")
 		_, _, err := ours.Bind(t.Context(), owner, "")
-		found, ok := errors.AsType[*state.ElsewhereError](err)
+		found, ok := errors.AsType[*state.DuplicatePartitionError](err)
 		if !ok || found.Foreign[0].Installation != "other" || found.Foreign[0].Silent != c.silent {
 			t.Errorf("%s: %#v, %v", c.reason, found, err)
 		}

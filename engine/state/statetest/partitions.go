@@ -167,14 +167,14 @@ func testPurgeSparesWhatLives(t testing.TB, fresh NewDatabase) {
 	rapid.Check(t, func(r *rapid.T) {
 		namespace := "ns-" + uuid.NewString()[:8]
 		ids := make([]string, 3)
-		ended := map[string]state.Ending{}
+		ended := map[string]state.EndReason{}
 		for i := range ids {
 			ids[i], _ = FilledPartition(t, s, namespace, "web", 2)
 		}
 		for range rapid.IntRange(1, 8).Draw(r, "steps") {
 			id := rapid.SampledFrom(ids).Draw(r, "id")
 			if rapid.Bool().Draw(r, "end") {
-				why := rapid.SampledFrom([]state.Ending{state.EndedOrphaned, state.EndedVanished}).Draw(r, "why")
+				why := rapid.SampledFrom([]state.EndReason{state.EndedOrphaned, state.EndedVanished}).Draw(r, "why")
 				EndPartition(t, s, id, 1, why)
 				if ended[id] == "" {
 					ended[id] = why
@@ -193,7 +193,7 @@ func testPurgeSparesWhatLives(t testing.TB, fresh NewDatabase) {
 	})
 }
 
-func wantEndings(r *rapid.T, s state.OperatorStore, namespace string, ids []string, ended map[string]state.Ending) {
+func wantEndings(r *rapid.T, s state.OperatorStore, namespace string, ids []string, ended map[string]state.EndReason) {
 	var orphans []string
 	for _, id := range ids {
 		if p := (state.Partition{Ended: ended[id]}); p.Orphaned() {

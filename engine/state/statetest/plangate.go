@@ -28,7 +28,7 @@ func StartPlan(t testing.TB, s state.OperatorStore) *Running {
 	return &Running{PlanFixture: f, PlanID: plan.ID, Hash: plan.Hash, Fence: fence}
 }
 
-// WantGate checks a store returned by UnderPlan. CheckFence and an Ahead write must fail with kind, or succeed if it is
+// WantGate checks a store returned by UnderPlan. CheckFence and a WriteAhead write must fail with kind, or succeed if it is
 // "". Any other write may fail only if it is fenced. A failed write must change nothing.
 func (r *Running) WantGate(reason string, run state.Store, kind model.Kind) {
 	r.Helper()
@@ -38,7 +38,7 @@ func (r *Running) WantGate(reason string, run state.Store, kind model.Kind) {
 		if !ahead && kind != model.FencedWriteError {
 			kind = ""
 		}
-		wantKind(r, what, run.Commit(r.Context(), r.ID, r.Fence, state.Batch{PutRows: []*state.Row{{ID: id}}, Ahead: ahead}), kind)
+		wantKind(r, what, run.Commit(r.Context(), r.ID, r.Fence, state.Batch{PutRows: []*state.Row{{ID: id}}, WriteAhead: ahead}), kind)
 		if written := load(r, r.Store, r.ID).Rows[id] != nil; written != (kind == "") {
 			r.Errorf("%s: written: %t", what, written)
 		}

@@ -35,7 +35,7 @@ func testSealingKey(t testing.TB, fresh NewDatabase) {
 	recorded(other, "")
 }
 
-// SC-22: HoldsKeyed finds key-dependent data in every location, without false positives.
+// SC-22: NeedsSealingKey finds key-dependent data in every location, without false positives.
 func testHoldsKeyed(t testing.TB, fresh NewDatabase) {
 	sealed := map[string]any{"$sealed": "v3:00000000:AAAA"}
 	row := func(change func(*state.Row)) *state.Row {
@@ -66,11 +66,11 @@ func testHoldsKeyed(t testing.TB, fresh NewDatabase) {
 		if err := s.Commit(t.Context(), partition, TakeEpoch(t, s, partition, "h"), c.batch); err != nil {
 			t.Fatal(err)
 		}
-		if holds, err := s.HoldsKeyed(t.Context()); err != nil || holds != c.want {
+		if holds, err := s.NeedsSealingKey(t.Context()); err != nil || holds != c.want {
 			t.Errorf("holds %v, %v, want %v", holds, err, c.want)
 		}
 		other := open("another")
-		if holds, err := other.HoldsKeyed(t.Context()); err != nil || holds {
+		if holds, err := other.NeedsSealingKey(t.Context()); err != nil || holds {
 			t.Errorf("another installation holds %v, %v", holds, err)
 		}
 	}
