@@ -85,7 +85,7 @@ func (e *Engine) run(ctx context.Context, shown *plan.Plan, s runRequest) (*Resu
 	}
 	if !p.Runs() {
 		if s.reports {
-			result.Report = apply.Idle(ctx, p, e.Registry.Schemas(), s.secrets)
+			result.Report = apply.NoopReport(ctx, p, e.Registry.Schemas(), s.secrets)
 		}
 		return result, nil
 	}

@@ -13,7 +13,7 @@ import (
 // BackupState loads the state under its lock and passes it to keep, even if it is empty. It fails
 // if rows were added while it waited for the lock (RF-23). Without a Locker it takes a
 // point-in-time snapshot, regardless of any run in progress.
-func (e *Engine) BackupState(ctx context.Context, at Place, keep KeepSnapshot) error {
+func (e *Engine) BackupState(ctx context.Context, at Place, keep BackupFunc) error {
 	before, err := at.Load(ctx)
 	if err != nil {
 		return err

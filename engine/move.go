@@ -17,7 +17,7 @@ type MoveRequest struct {
 	// Preview is the state that the move was decided on.
 	Preview *state.Snapshot
 	// Keep, if set, backs up the state before it is changed.
-	Keep KeepSnapshot
+	Keep BackupFunc
 }
 
 // PreviewMove returns the move that MoveState would write, or the error of plan.NewMove. It takes no lock.

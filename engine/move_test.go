@@ -15,7 +15,7 @@ func TestMoveStateRefused(t *testing.T) {
 	for _, c := range []struct {
 		reason    string
 		meanwhile *state.Batch
-		keep      engine.KeepSnapshot
+		keep      engine.BackupFunc
 		says      string
 	}{
 		{reason: "the state was written after the preview", meanwhile: &state.Batch{DeleteRows: []string{dataID}}, says: "was written since"},

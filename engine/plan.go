@@ -16,7 +16,7 @@ import (
 // with its error, so that it can be shown (PL-1).
 func (e *Engine) Plan(ctx context.Context, req PlanRequest) (*plan.Plan, error) {
 	if err := e.validate(ctx, req.Compilation.Document, recordedOwner(req.Owner, req.Snapshot), req.Compilation.Source); err != nil {
-		return nil, req.Compilation.Located(err)
+		return nil, req.Compilation.WithPositions(err)
 	}
 	in := plan.Input{
 		Compilation:  req.Compilation,
@@ -38,7 +38,7 @@ func (e *Engine) Plan(ctx context.Context, req PlanRequest) (*plan.Plan, error) 
 		in.Secrets, in.Seals = secretsForPlan(ctx, req.Secrets), req.Secrets.Seals()
 	}
 	p, err := plan.New(in)
-	return p, req.Compilation.Located(err)
+	return p, req.Compilation.WithPositions(err)
 }
 
 // PlanDestroy plans the deletion of recorded nodes from the state alone (RF-17). As with Plan, a
@@ -90,7 +90,7 @@ func runnable(p *plan.Plan) error {
 // objections formats the first few mandatory violations. The plan lists them all.
 func objections(p *plan.Plan) string {
 	var texts []string
-	for _, v := range p.Objections() {
+	for _, v := range p.BlockingViolations() {
 		texts = append(texts, v.Policy+": "+v.Message)
 	}
 	return model.Listed(texts, "; ")

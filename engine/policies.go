@@ -27,7 +27,7 @@ func (e *Engine) policies(ctx context.Context, set *policy.Set) plan.PolicyCheck
 		for i, c := range changes {
 			pending[i] = policyChange(c, schemas)
 		}
-		verdict, err := set.Judge(ctx, pending, bindings)
+		verdict, err := set.Evaluate(ctx, pending, bindings)
 		if err != nil {
 			return plan.PolicyVerdict{}, err
 		}

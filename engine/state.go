@@ -11,9 +11,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// KeepSnapshot saves a backup that was taken under the lock. An error aborts the operation before
+// BackupFunc saves a backup that was taken under the lock. An error aborts the operation before
 // anything is written.
-type KeepSnapshot func(ctx context.Context, s *state.Snapshot) error
+type BackupFunc func(ctx context.Context, s *state.Snapshot) error
 
 // RecordedNode summarizes a row for ListState (RF-21).
 type RecordedNode struct {
@@ -97,7 +97,7 @@ func RemovableState(s *state.Snapshot, ids []string, force bool) ([]*state.Row, 
 // RemoveState removes rows without calling a provider. The resources remain, and a later apply
 // would try to create them again. preview is the state that the user was shown. If keep is set, it
 // receives a backup first, and the removal fails if rows were added since preview (RF-22).
-func (e *Engine) RemoveState(ctx context.Context, at Place, preview *state.Snapshot, ids []string, force bool, keep KeepSnapshot) error {
+func (e *Engine) RemoveState(ctx context.Context, at Place, preview *state.Snapshot, ids []string, force bool, keep BackupFunc) error {
 	if _, err := RemovableState(preview, ids, force); err != nil {
 		return err
 	}

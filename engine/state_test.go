@@ -191,7 +191,7 @@ func TestRemoveStateThatMoved(t *testing.T) {
 	for _, c := range []struct {
 		reason string
 		moved  state.Batch
-		keep   engine.KeepSnapshot
+		keep   engine.BackupFunc
 		ok     bool
 	}{
 		{"it gained a row, and a snapshot is due", state.Batch{PutRows: []*state.Row{{ID: "s:t:new", Status: state.StatusCreated}}}, none, false},

@@ -37,7 +37,7 @@ func (e *Engine) Unchanged(ctx context.Context, req UnchangedRequest) (serial in
 		return 0, false, err
 	}
 	if err := e.validate(ctx, req.Compilation.Document, req.Owner, req.Compilation.Source); err != nil {
-		return 0, false, req.Compilation.Located(err)
+		return 0, false, req.Compilation.WithPositions(err)
 	}
 	return serial, true, nil
 }

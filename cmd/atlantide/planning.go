@@ -79,7 +79,7 @@ func policyError(p *plan.Plan) error {
 		return nil
 	}
 	var policies, nodes []string
-	for _, v := range p.Objections() {
+	for _, v := range p.BlockingViolations() {
 		policies, nodes = append(policies, v.Policy), append(nodes, v.NodeID)
 	}
 	slices.Sort(policies)

@@ -128,7 +128,7 @@ type snapshotWriter struct {
 	snapshot *state.Snapshot // nil until it has been written
 }
 
-// keep implements engine.KeepSnapshot.
+// keep implements engine.BackupFunc.
 func (k *snapshotWriter) keep(_ context.Context, s *state.Snapshot) (err error) {
 	path := k.path
 	if path == "" {
@@ -144,7 +144,7 @@ func (k *snapshotWriter) keep(_ context.Context, s *state.Snapshot) (err error) 
 
 // withBackup runs a change of the state, with a snapshot first if wanted. It prints the snapshot's
 // path even if the change fails.
-func withBackup(out terminal.Screen, wanted bool, change func(engine.KeepSnapshot) error) error {
+func withBackup(out terminal.Screen, wanted bool, change func(engine.BackupFunc) error) error {
 	if !wanted {
 		return change(nil)
 	}

@@ -67,7 +67,7 @@ func (c *stateMvCommand) moveState(ctx context.Context, from, to string) error {
 	if err != nil {
 		return err
 	}
-	err = withBackup(c.Out, c.backup, func(keep engine.KeepSnapshot) error {
+	err = withBackup(c.Out, c.backup, func(keep engine.BackupFunc) error {
 		request.Keep = keep
 		return e.MoveState(ctx, request)
 	})

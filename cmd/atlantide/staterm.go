@@ -63,7 +63,7 @@ func (c *stateRmCommand) removeState(ctx context.Context, ids []string) error {
 	if err := c.confirm.ask(ctx, c.Console, fmt.Sprintf("Forget %d node(s)?", len(rows))); err != nil {
 		return err
 	}
-	err = withBackup(c.Out, c.backup, func(keep engine.KeepSnapshot) error {
+	err = withBackup(c.Out, c.backup, func(keep engine.BackupFunc) error {
 		return e.RemoveState(ctx, ps.target.Place, current, ids, c.force, keep)
 	})
 	if err != nil {

@@ -110,7 +110,7 @@ func unlockCommand(profile, path, owner string) string {
 	if path != "" {
 		words = append(words, "--state", shellWord(path))
 	}
-	if !safetext.Seen(owner) {
+	if !safetext.IsPrintable(owner) {
 		return strings.Join(append(words, "--all"), " ")
 	}
 	return strings.Join(append(words, "--owner", shellWord(owner)), " ")

@@ -49,7 +49,7 @@ func FuzzSurfaces(f *testing.F) {
 // seen fails if the output has invisible characters or an injected line.
 func seen(t *testing.T, what, output string) {
 	t.Helper()
-	if !safetext.Seen(strings.ReplaceAll(output, "\n", "")) {
+	if !safetext.IsPrintable(strings.ReplaceAll(output, "\n", "")) {
 		t.Fatalf("%s: %q", what, output)
 	}
 	if strings.Contains(output, "\n::error::forged") || strings.Contains(output, "\n  - delete  aws.Database:db") {
@@ -130,7 +130,7 @@ func checkRenderers(t *testing.T, name, other string) {
 	_ = diagnostic.PrintSARIF(&out, diagnostic.Repository{}, model.Diagnostics(e), false)
 	_ = jsondoc.Print(&out, jsondoc.NewFailure(e))
 	result := apply.NewReport()
-	result.Orphaned[name], result.PutOff[other], result.RollbackFailed[name] = other, name, other
+	result.Orphaned[name], result.Postponed[other], result.RollbackFailed[name] = other, name, other
 	result.RollbackSkipped, result.Outputs = &name, map[string]any{name: other}
 	r := &report.Run{Report: result}
 	out.WriteString(r.Text(terminal.Screen{}, nil))

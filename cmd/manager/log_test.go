@@ -17,7 +17,7 @@ func TestLogShowsTextOfTenants(t *testing.T) {
 		var out strings.Builder
 		newLogger(&options{logFormat: format}, &out).WithName("stack").WithValues("stack", hostile).Info(hostile, "from", hostile, "error", errors.New(hostile))
 		line := strings.TrimSuffix(out.String(), "\n")
-		if !safetext.Seen(strings.ReplaceAll(line, "\t", " ")) || strings.Count(line, `\u202e`) != 4 {
+		if !safetext.IsPrintable(strings.ReplaceAll(line, "\t", " ")) || strings.Count(line, `\u202e`) != 4 {
 			t.Errorf("%s: %q", format, out.String())
 		}
 	}

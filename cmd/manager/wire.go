@@ -126,7 +126,7 @@ func addStacks(mgr manager.Manager, config *rest.Config, o *options, installatio
 	if err != nil {
 		return nil, err
 	}
-	return stacks, errors.Join(mgr.Add(manager.RunnableFunc(stacks.KeepSweeping)), mgr.Add(manager.RunnableFunc(stacks.KeepBeating))) // on the leader only
+	return stacks, errors.Join(mgr.Add(manager.RunnableFunc(stacks.RunSweeper)), mgr.Add(manager.RunnableFunc(stacks.RunHeartbeat))) // on the leader only
 }
 
 // identity returns a unique Lease holder name that starts with the pod or host name.

@@ -19,9 +19,9 @@ const (
 	sweepRetry  = 30 * time.Second
 )
 
-// KeepSweeping sweeps at once and then periodically until ctx ends. One operator of an
+// RunSweeper sweeps at once and then periodically until ctx ends. One operator of an
 // installation is enough; several do no harm.
-func (r *Reconciler) KeepSweeping(ctx context.Context) error {
+func (r *Reconciler) RunSweeper(ctx context.Context) error {
 	for {
 		after := sweepPeriod
 		if err := r.sweep(ctx); err != nil && ctx.Err() == nil {

@@ -103,9 +103,9 @@ func elsewhereText(found *state.DuplicatePartitionError) string {
 
 const heartbeatPeriod = 30 * time.Second
 
-// KeepBeating records the installation's heartbeat until ctx ends. It is the only periodic write of
+// RunHeartbeat records the installation's heartbeat until ctx ends. It is the only periodic write of
 // an idle operator. One is valid for two ttl (operator.md 1.16), but never expires before the next.
-func (r *Reconciler) KeepBeating(ctx context.Context) error {
+func (r *Reconciler) RunHeartbeat(ctx context.Context) error {
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if err := r.Store.Heartbeat(ctx, 2*max(r.LeaseTTL, heartbeatPeriod)); err != nil && ctx.Err() == nil {
 			ctrl.LoggerFrom(ctx).Info("the heartbeat was not recorded; it is tried again", "error", err.Error())

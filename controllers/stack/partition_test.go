@@ -125,7 +125,7 @@ func TestStateInAnotherInstallation(t *testing.T) {
 
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	go func() { _ = New(Reconciler{Store: theirs}).KeepBeating(ctx) }()
+	go func() { _ = New(Reconciler{Store: theirs}).RunHeartbeat(ctx) }()
 	l.eventually(func(g gomega.Gomega) { g.Expect(message(l.read(s))).To(gomega.ContainSubstring("which is running")) })
 	l.Expect(o.spent().ProviderCalls).To(gomega.BeZero())
 

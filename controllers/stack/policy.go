@@ -27,7 +27,7 @@ func (r *Reconciler) violates(ctx context.Context, sc *scope, pl *planned, recor
 
 func violated(p *plan.Plan) outcome {
 	var objections []string
-	for _, v := range p.Objections() {
+	for _, v := range p.BlockingViolations() {
 		objections = append(objections, safetext.Name(v.Policy)+" on "+safetext.Name(v.NodeID)+": "+safetext.Line(v.Message))
 	}
 	o := outcome{

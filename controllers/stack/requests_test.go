@@ -131,7 +131,7 @@ func FuzzParseEpoch(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, value string) {
 		epoch, err := parseEpoch(value)
-		if (err == nil) != (epoch > 0) || err != nil && (model.ClassOf(err) != model.ClassUser || !safetext.Seen(err.Error())) {
+		if (err == nil) != (epoch > 0) || err != nil && (model.ClassOf(err) != model.ClassUser || !safetext.IsPrintable(err.Error())) {
 			t.Errorf("epoch %d, error %v", epoch, err)
 		}
 	})

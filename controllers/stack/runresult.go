@@ -56,8 +56,8 @@ func (r *Reconciler) remaining(ctx context.Context, n *run, result *engine.Resul
 	for i := range next.Changes {
 		if c := &next.Changes[i]; c.Pending() {
 			name := nameOf(c.NodeID, 128)
-			if result != nil && result.Report != nil && result.Report.PutOff[c.NodeID] != "" {
-				name += " (" + clip.To(safetext.Line(result.Report.PutOff[c.NodeID]), 256) + ")"
+			if result != nil && result.Report != nil && result.Report.Postponed[c.NodeID] != "" {
+				name += " (" + clip.To(safetext.Line(result.Report.Postponed[c.NodeID]), 256) + ")"
 			}
 			left = append(left, name)
 		}

@@ -229,7 +229,7 @@ func (l *land) operate(change ...func(*settings)) *operator {
 	o.reconciler, err = Setup(mgr, wiring)
 	l.Expect(err).NotTo(gomega.HaveOccurred())
 	if set.sweeps {
-		l.Expect(mgr.Add(manager.RunnableFunc(o.reconciler.KeepSweeping))).To(gomega.Succeed())
+		l.Expect(mgr.Add(manager.RunnableFunc(o.reconciler.RunSweeper))).To(gomega.Succeed())
 	}
 	_ = o.reconciler.Secrets.Check(l.Context()) // as the manager does, store and API server being there or not
 	o.began = o.spent()

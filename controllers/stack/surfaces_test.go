@@ -52,7 +52,7 @@ func outcomesOf(name, text string) map[string]outcome {
 
 // lines are those of a text that nobody but this package may have made.
 func seenLines(text string) bool {
-	return safetext.Seen(strings.ReplaceAll(text, "\n", "")) && !strings.Contains(text, "\n- forged")
+	return safetext.IsPrintable(strings.ReplaceAll(text, "\n", "")) && !strings.Contains(text, "\n- forged")
 }
 
 // Law: for any untrusted text, conditions, Events and status hold only visible characters and stay
@@ -71,7 +71,7 @@ func TestSurfacesLaw(t *testing.T) {
 				}
 			}
 			written, err := json.Marshal(status)
-			if err != nil || !safetext.Seen(string(written)) {
+			if err != nil || !safetext.IsPrintable(string(written)) {
 				t.Fatalf("%s: %q (%v)", what, written, err)
 			}
 			if o.event == nil {

@@ -162,7 +162,7 @@ func (t *task) putOff(c *plan.Change) error {
 		return err
 	}
 	t.ledger.note(func() {
-		t.ledger.report.PutOff[c.NodeID] = "it needs a replace that this plan did not show; plan again"
+		t.ledger.report.Postponed[c.NodeID] = "it needs a replace that this plan did not show; plan again"
 		t.ledger.report.Noop = append(t.ledger.report.Noop, c.NodeID)
 	})
 	return nil

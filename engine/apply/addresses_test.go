@@ -104,7 +104,7 @@ func TestWhatIsPutOffKeepsItsAddress(t *testing.T) {
 			other := bucket("c", ref(c.of, "sum"))
 			other.DependsOn = []string{"s:test.Bucket:b"}
 			report, err := b.apply([]ir.Node{thing("a", "k", "2"), thing("d", "k", "1"), bucket("b", ref("a", "sum")), other})
-			if c.made != (err == nil) || err != nil && !strings.Contains(err.Error(), "same object") || report.PutOff["s:test.Bucket:b"] == "" {
+			if c.made != (err == nil) || err != nil && !strings.Contains(err.Error(), "same object") || report.Postponed["s:test.Bucket:b"] == "" {
 				t.Errorf("%v; the report is %+v", err, report)
 			}
 			if made := slices.Contains(report.Created, "s:test.Bucket:c"); made != c.made {

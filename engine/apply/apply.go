@@ -36,9 +36,9 @@ type Report struct {
 	Noop       []string          `json:"noop"`
 	StateOnly  []string          `json:"state_only"`
 	Downgraded map[string]string `json:"downgraded"`
-	// PutOff holds, by node id, the reason why a planned update was postponed. These nodes are also
+	// Postponed holds, by node id, the reason why a planned update was postponed. These nodes are also
 	// in Noop, and the next plan shows the change that they need.
-	PutOff           map[string]string `json:"put_off,omitempty"`
+	Postponed        map[string]string `json:"put_off,omitempty"`
 	RolledBack       []string          `json:"rolled_back"`
 	RollbackFailed   map[string]string `json:"rollback_failed"`
 	PoisonFailed     map[string]string `json:"poison_failed"`
@@ -56,7 +56,7 @@ type Report struct {
 func NewReport() *Report {
 	return &Report{
 		Created: []string{}, Updated: []string{}, Replaced: []string{}, Deleted: []string{}, Noop: []string{}, StateOnly: []string{},
-		Downgraded: map[string]string{}, PutOff: map[string]string{}, RolledBack: []string{}, RollbackFailed: map[string]string{},
+		Downgraded: map[string]string{}, Postponed: map[string]string{}, RolledBack: []string{}, RollbackFailed: map[string]string{},
 		PoisonFailed: map[string]string{}, Orphaned: map[string]string{}, Outputs: map[string]any{},
 	}
 }

@@ -388,7 +388,7 @@ func TestUpdateThatTurnsOutToBeAReplace(t *testing.T) {
 	}
 	report := b.mustApply(declared("2"))
 	b.wantCalls("update a")
-	if len(report.Downgraded) > 0 || !strings.Contains(report.PutOff[id], "needs a replace") || !slices.Contains(report.Noop, id) {
+	if len(report.Downgraded) > 0 || !strings.Contains(report.Postponed[id], "needs a replace") || !slices.Contains(report.Noop, id) {
 		t.Errorf("report %+v", report)
 	}
 	finished := slices.IndexFunc(b.events, func(e apply.Event) bool { return e.Phase == "node_finish" && e.NodeID == id })

@@ -45,12 +45,12 @@ func (x *execution) outputPhase(ctx context.Context) error {
 	return x.journal.commit(batch)
 }
 
-// idleTimeout limits how long Idle waits for a secret.
+// idleTimeout limits how long NoopReport waits for a secret.
 const idleTimeout = time.Minute
 
-// Idle returns the report of a run with nothing to do: all nodes as noops, and the current outputs
+// NoopReport returns the report of a run with nothing to do: all nodes as noops, and the current outputs
 // up to MaxOutputs.
-func Idle(ctx context.Context, p *plan.Plan, schemas *model.Schemas, secrets Secrets) *Report {
+func NoopReport(ctx context.Context, p *plan.Plan, schemas *model.Schemas, secrets Secrets) *Report {
 	x := newExecution(&Run{Schemas: schemas, Secrets: secrets, NodeTimeout: idleTimeout}, p)
 	x.control.writes = ctx
 	if p.Compilation == nil {
@@ -59,7 +59,7 @@ func Idle(ctx context.Context, p *plan.Plan, schemas *model.Schemas, secrets Sec
 	x.ledger.report.Noop = append(x.ledger.report.Noop, p.Graph.IDs()...)
 	room := MaxOutputs
 	for _, declared := range p.Compilation.Outputs {
-		value, size, err := x.resolver.values().Sized(declared.Value)
+		value, size, err := x.resolver.values().ResolveWithSize(declared.Value)
 		if err != nil {
 			continue
 		}
@@ -83,7 +83,7 @@ func (x *execution) reportOutput(declared ir.Output, value any) (sensitive bool)
 // output resolves one output of at most room bytes, and adds it to set if it differs from the
 // committed one.
 func (x *execution) output(declared ir.Output, room int, set map[string]state.Output) (size int, err error) {
-	value, size, err := x.resolver.values().Sized(declared.Value)
+	value, size, err := x.resolver.values().ResolveWithSize(declared.Value)
 	if err != nil {
 		return 0, x.unresolved(declared, err)
 	}

@@ -60,7 +60,7 @@ func TestOutputsTogether(t *testing.T) {
 		if got := len(b.snapshot().Outputs); got != 16 {
 			t.Errorf("%d outputs", got)
 		}
-		idle := apply.Idle(t.Context(), b.plan(compiled(b, nodes, declared(18)...)), schemas(b), apply.Secrets{})
+		idle := apply.NoopReport(t.Context(), b.plan(compiled(b, nodes, declared(18)...)), schemas(b), apply.Secrets{})
 		if _, over := idle.Outputs["s:o16"]; over || len(idle.Outputs) != 16 {
 			t.Errorf("a run with nothing to do tells %d outputs", len(idle.Outputs))
 		}

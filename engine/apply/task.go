@@ -33,7 +33,7 @@ func (t *task) node(c *plan.Change, work func(ctx context.Context, c *plan.Chang
 		if taken := t.ledger.report.Downgraded[c.NodeID]; taken != "" {
 			action, detail["planned"] = taken, string(c.Action)
 		}
-		if t.ledger.report.PutOff[c.NodeID] != "" {
+		if t.ledger.report.Postponed[c.NodeID] != "" {
 			action, detail["planned"] = string(plan.Noop), string(c.Action)
 		}
 	})

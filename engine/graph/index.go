@@ -2,16 +2,16 @@ package graph
 
 import "container/heap"
 
-// Place returns the index of a node in the sorted ids, which is also its index in any other list sorted by the same
+// Index returns the index of a node in the sorted ids, which is also its index in any other list sorted by the same
 // ids.
-func (g *Graph) Place(id string) (int, bool) {
-	place, ok := g.index[id]
-	return place, ok
+func (g *Graph) Index(id string) (int, bool) {
+	i, ok := g.index[id]
+	return i, ok
 }
 
-// DepsAt returns the sorted indexes of the dependencies of the node at index place. The caller must not modify the
+// DepsAt returns the sorted indexes of the dependencies of the node at index i. The caller must not modify the
 // list.
-func (g *Graph) DepsAt(place int) []int { return g.deps[place] }
+func (g *Graph) DepsAt(i int) []int { return g.deps[i] }
 
 // Downstream returns the indexes of the seeds and all their transitive dependents, dependencies first. It visits only
 // that part of the graph.

@@ -211,7 +211,7 @@ func TestDownstream(t *testing.T) {
 		var got []string
 		for _, place := range g.Downstream(seeds) {
 			id := g.IDs()[place]
-			if at, ok := g.Place(id); !ok || at != place {
+			if at, ok := g.Index(id); !ok || at != place {
 				t.Fatalf("%s is at %d, not at %d", id, at, place)
 			}
 			for _, dep := range g.DepsAt(place) {

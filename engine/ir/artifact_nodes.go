@@ -73,7 +73,7 @@ func (r *artifactReader) identity(n *Node, what string) {
 	switch {
 	case n.Kind != model.KindResource && n.Kind != model.KindData:
 		r.fail("%s has the kind %+.80q; there are %s and %s", what, n.Kind, model.KindResource, model.KindData)
-	case !ok || n.Provider == "" || class == "" || strings.ContainsAny(n.Type, ":\"\\") || !safetext.Seen(n.Type):
+	case !ok || n.Provider == "" || class == "" || strings.ContainsAny(n.Type, ":\"\\") || !safetext.IsPrintable(n.Type):
 		r.fail("%s has the type %+.80q, which is none of the provider %+.80q", what, n.Type, n.Provider)
 	case !ValidID(n.ID, n.Type):
 		r.fail("%s has the id %+.80q, which is not the name of a stack, the type %s and a name", what, n.ID, n.Type)

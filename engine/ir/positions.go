@@ -38,9 +38,9 @@ func (c *Compilation) Warn(config string, d model.Diagnostic) {
 	}
 }
 
-// Located adds positions to an error that concerns nodes and has none yet. The first node's declaration becomes its
+// WithPositions adds positions to an error that concerns nodes and has none yet. The first node's declaration becomes its
 // position and the others become related locations. Other errors are returned unchanged.
-func (c *Compilation) Located(err error) error {
+func (c *Compilation) WithPositions(err error) error {
 	e, ok := err.(*model.Error) //nolint:errorlint // what is wrapped has its place in the text of its wrapper
 	if !ok || e.Line > 0 {
 		return err

@@ -11,7 +11,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
-func TestLocated(t *testing.T) {
+func TestWithPositions(t *testing.T) {
 	at := func(line int) model.Place {
 		return model.Place{File: "infra.py", Line: line, Col: 5, Source: fmt.Sprintf("line %d", line)}
 	}
@@ -55,11 +55,11 @@ func TestLocated(t *testing.T) {
 		{"nothing known of declarations", &ir.Compilation{Document: c.Document}, &one, &one},
 		{"no compilation", nil, &one, &one},
 	} {
-		if diff := cmp.Diff(x.want, x.of.Located(x.err)); diff != "" {
+		if diff := cmp.Diff(x.want, x.of.WithPositions(x.err)); diff != "" {
 			t.Errorf("%s:\n%s", x.reason, diff)
 		}
 	}
-	if got := c.Located(foreign); !errors.Is(got, foreign) {
+	if got := c.WithPositions(foreign); !errors.Is(got, foreign) {
 		t.Errorf("a foreign error becomes %v", got)
 	}
 	if one.Line != 0 {

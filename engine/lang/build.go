@@ -31,13 +31,13 @@ func (ev *evaluation) build() (*Result, error) {
 	}
 	g, err := graph.BuildSorted(doc.Adjacency())
 	if err != nil {
-		return nil, c.Located(err)
+		return nil, c.WithPositions(err)
 	}
 	if c.Hash, err = doc.Hash(); err != nil {
-		return nil, c.Located(err)
+		return nil, c.WithPositions(err)
 	}
 	if c.Hashes, err = ir.Hashes(doc, g.Order()); err != nil {
-		return nil, c.Located(err)
+		return nil, c.WithPositions(err)
 	}
 	return &Result{Compilation: c, Graph: g}, nil
 }

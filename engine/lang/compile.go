@@ -126,7 +126,7 @@ func checkSourceSize(m *py.Meter, text string) error {
 
 // lowered lowers a checked module to Starlark and charges for the result.
 func (ev *evaluation) lowered(module *syntax.Module, file string) (*star.File, error) {
-	limit := ev.meter.Room() / lower.NodeBytes
+	limit := ev.meter.BytesLeft() / lower.NodeBytes
 	lowered, nodes, ok := lower.File(module, file, ev.builtins.Has, int(limit))
 	if !ok {
 		err := model.Errorf(model.FuelExhaustedError, model.ClassUser,

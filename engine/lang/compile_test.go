@@ -302,7 +302,7 @@ func TestHandleInTextWarns(t *testing.T) {
 
 // A handle cannot tell what its value will be: whoever decides by one is warned, once a
 // place.
-func TestHandleDecidesWarns(t *testing.T) {
+func TestHandleInConditionWarns(t *testing.T) {
 	const head = "b=B('b',bucket='x')\nc=B('c',bucket='x')\n"
 	for _, c := range []struct {
 		reason, text string
@@ -333,7 +333,7 @@ func TestHandleDecidesWarns(t *testing.T) {
 				t.Fatalf("warnings %q, want %d", res.Warnings, len(c.places))
 			}
 			for i, want := range c.places {
-				if !strings.HasPrefix(res.Warnings[i], want+": ") || res.Diagnostics[i].Code != model.HandleDecides {
+				if !strings.HasPrefix(res.Warnings[i], want+": ") || res.Diagnostics[i].Code != model.HandleInCondition {
 					t.Errorf("warning %q is not at %s", res.Warnings[i], want)
 				}
 			}

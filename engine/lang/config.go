@@ -393,7 +393,7 @@ func method(name string, params []string, f func([]starlark.Value) (starlark.Val
 		if err != nil {
 			return nil, err
 		}
-		return py.Fresh(t, v)
+		return py.ChargeContainer(t, v)
 	})
 }
 

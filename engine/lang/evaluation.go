@@ -35,7 +35,7 @@ type evaluation struct {
 	selected   []string
 	warnings   []string
 	warned     map[string]bool
-	decided    map[star.Position]bool // positions that already have a HandleDecides warning
+	decided    map[star.Position]bool // positions that already have a HandleInCondition warning
 	thread     *starlark.Thread       // that runs now
 	// diagnostics are the warnings with their places.
 	diagnostics []model.Diagnostic

@@ -71,8 +71,8 @@ var valueIntrinsics = map[string]intrinsic{
 	lower.Slice: func(_ *starlark.Thread, args starlark.Tuple) (starlark.Value, error) {
 		return py.NewSlice(args[0], args[1], args[2]), nil
 	},
-	lower.Made: func(t *starlark.Thread, args starlark.Tuple) (starlark.Value, error) {
-		return py.Made(t, args[0])
+	lower.ChargeValue: func(t *starlark.Thread, args starlark.Tuple) (starlark.Value, error) {
+		return py.ChargeValue(t, args[0])
 	},
 	lower.Frame: func(t *starlark.Thread, args starlark.Tuple) (starlark.Value, error) {
 		return starlark.True, py.Frame(t, int64(integer(args[0])), bool(args[1].Truth()))

@@ -170,7 +170,7 @@ func (ev *evaluation) argumentPlaces(err error, stack starlark.CallStack) []mode
 			continue
 		}
 		at := model.Place{File: call.File, Line: k.Line, Col: k.Col, Source: ev.line(call.File, k.Line)}
-		places = append(places, model.Related{Place: at.Extended(), Message: "the argument '" + k.Name + "'"})
+		places = append(places, model.Related{Place: at.WithInferredEnd(), Message: "the argument '" + k.Name + "'"})
 	}
 	return places
 }

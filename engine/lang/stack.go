@@ -295,7 +295,7 @@ func (ev *evaluation) stackNames() starlark.StringDict {
 			if _, err := py.BindArgs(name, nil, args, kwargs); err != nil {
 				return nil, err
 			}
-			return py.Fresh(t, read())
+			return py.ChargeContainer(t, read())
 		})
 	}
 	return starlark.StringDict{

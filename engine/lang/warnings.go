@@ -166,20 +166,20 @@ func anyHandle(v starlark.Value) bool {
 	return false
 }
 
-// warnDecides emits a HandleDecides warning, once per position.
+// warnDecides emits a HandleInCondition warning, once per position.
 func (ev *evaluation) warnDecides(t *starlark.Thread, message string) {
 	pos := runningAt(t)
 	if ev.decided[pos] {
 		return
 	}
 	ev.decided[pos] = true
-	ev.warnAt(pos, model.HandleDecides, message, hintDecide)
+	ev.warnAt(pos, model.HandleInCondition, message, hintDecide)
 }
 
 func (ev *evaluation) warnAt(pos star.Position, code model.Kind, message, hint string) {
 	at := ev.placeOf(pos)
 	at.Source = ev.line(at.File, at.Line)
-	ev.warn(model.Diagnostic{Place: at.Extended(), Code: code, Severity: model.SeverityWarning, Message: message, Hint: hint})
+	ev.warn(model.Diagnostic{Place: at.WithInferredEnd(), Code: code, Severity: model.SeverityWarning, Message: message, Hint: hint})
 }
 
 // runningAt returns the innermost source position that t is executing.

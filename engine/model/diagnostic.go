@@ -45,9 +45,9 @@ const MaxRelated = 8
 // then holds the handle's name and not its value (LX-14).
 const HandleInText Kind = "HandleInText"
 
-// HandleDecides is the code of the warning that a handle was used as a condition or compared with a known value. The
+// HandleInCondition is the code of the warning that a handle was used as a condition or compared with a known value. The
 // result does not depend on what the handle resolves to.
-const HandleDecides Kind = "HandleDecides"
+const HandleInCondition Kind = "HandleDecides"
 
 // AssignmentIsLocal is the code of the warning that a compound assignment in a function does not modify the object that
 // a parameter or outer variable refers to.
@@ -100,7 +100,7 @@ func holdsError(err error) bool {
 func (e *Error) diagnostic() Diagnostic {
 	place := Place{File: e.File, Line: e.Line, Col: e.Col, EndLine: e.EndLine, EndCol: e.EndCol, Source: e.Source}
 	return Diagnostic{
-		Place:    place.Extended(),
+		Place:    place.WithInferredEnd(),
 		Code:     e.Kind,
 		Severity: SeverityError,
 		Message:  e.Message,
@@ -109,9 +109,9 @@ func (e *Error) diagnostic() Diagnostic {
 	}
 }
 
-// Extended returns p with a missing end inferred from the source line, so that the range covers the whole dotted name,
+// WithInferredEnd returns p with a missing end inferred from the source line, so that the range covers the whole dotted name,
 // keyword or number at its start.
-func (p Place) Extended() Place {
+func (p Place) WithInferredEnd() Place {
 	if p.EndLine > 0 || p.Line <= 0 || p.Col <= 0 {
 		return p
 	}

@@ -50,7 +50,7 @@ func TestDiagnostics(t *testing.T) {
 	}
 }
 
-func TestExtendedPlace(t *testing.T) {
+func TestWithInferredEnd(t *testing.T) {
 	for _, c := range []struct {
 		reason, source string
 		col, end       int // 0 = none
@@ -66,13 +66,13 @@ func TestExtendedPlace(t *testing.T) {
 		{"behind the line", "x", 7, 0},
 		{"no column", "x", 0, 0},
 	} {
-		got := model.Place{Line: 3, Col: c.col, Source: c.source}.Extended()
+		got := model.Place{Line: 3, Col: c.col, Source: c.source}.WithInferredEnd()
 		if got.EndCol != c.end || c.end > 0 && got.EndLine != 3 {
 			t.Errorf("%s: end %d:%d, want column %d", c.reason, got.EndLine, got.EndCol, c.end)
 		}
 	}
 	known := model.Place{Line: 1, Col: 1, EndLine: 2, EndCol: 3, Source: "abc"}
-	if known.Extended() != known {
+	if known.WithInferredEnd() != known {
 		t.Error("an end that is known is kept")
 	}
 }

@@ -126,11 +126,11 @@ func (d *differ) find(id string) *candidate {
 	if d.in.Graph == nil {
 		return nil
 	}
-	place, ok := d.in.Graph.Place(id)
+	i, ok := d.in.Graph.Index(id)
 	if !ok {
 		return nil
 	}
-	return &d.desired[place]
+	return &d.desired[i]
 }
 
 // kindFlip returns the error for rows whose type a provider release changed from resource to data

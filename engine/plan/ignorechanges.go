@@ -61,7 +61,7 @@ func requireIgnoredRefs(changes []Change, g *graph.Graph, snapshot *state.Snapsh
 		}
 		for _, field := range slices.Sorted(slices.Values(c.Desired.IgnoreChanges)) {
 			for _, ref := range model.References(c.Desired.Properties[field]) {
-				_, declared := g.Place(ref.NodeID)
+				_, declared := g.Index(ref.NodeID)
 				if declared || snapshot.Rows[ref.NodeID] != nil || snapshot.Pending[ref.NodeID] != nil {
 					continue
 				}

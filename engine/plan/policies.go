@@ -48,9 +48,9 @@ const (
 	PolicyViolated = "violated"
 )
 
-// Objections returns the violations of mandatory policies, in the order of Violations. A plan
+// BlockingViolations returns the violations of mandatory policies, in the order of Violations. A plan
 // that has any is Blocked (PL-13).
-func (p *Plan) Objections() []Violation {
+func (p *Plan) BlockingViolations() []Violation {
 	return slices.DeleteFunc(slices.Clone(p.Violations), func(v Violation) bool { return v.Level != LevelMandatory })
 }
 
@@ -72,7 +72,7 @@ func (p *Plan) evaluate(checker PolicyChecker) error {
 	}
 	p.evaluated = true
 	p.Violations, p.Policies = verdict.Violations, verdict.Results
-	p.Blocked = len(p.Objections()) > 0
+	p.Blocked = len(p.BlockingViolations()) > 0
 	return nil
 }
 

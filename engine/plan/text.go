@@ -463,7 +463,7 @@ func (w *textWriter) writeVerdicts() {
 		}
 		fmt.Fprintf(w, "%s %s: %s\n", w.painted(part, "policy "+verdict), printable(v.Policy), message(v.Message))
 	}
-	if mandatory := len(w.Objections()); mandatory > 0 {
+	if mandatory := len(w.BlockingViolations()); mandatory > 0 {
 		w.begin(blockVerdict)
 		fmt.Fprintln(w, w.painted(PartDenied, fmt.Sprintf("%d mandatory policy violation(s) block apply", mandatory)))
 	}

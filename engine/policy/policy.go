@@ -76,10 +76,10 @@ func NewSet(rules ...Rule) (*Set, error) {
 	return s, nil
 }
 
-// Judge evaluates changes, which must be actionable and sorted by node id. Each is checked against the config's
+// Evaluate evaluates changes, which must be actionable and sorted by node id. Each is checked against the config's
 // bindings in declaration order, then its type's bindings, then the set's rules (PL-12). An undefined policy or an
 // invalid parameter is an error only if its binding applies to some change.
-func (s *Set) Judge(ctx context.Context, changes []Change, bindings []ir.PolicyBinding) (Verdict, error) {
+func (s *Set) Evaluate(ctx context.Context, changes []Change, bindings []ir.PolicyBinding) (Verdict, error) {
 	if len(bindings) > maxBindings {
 		return Verdict{}, model.Errorf(model.PolicyConfigError, model.ClassUser, "the config enforces %d policies, and at most %d are taken; bind one to several types", len(bindings), maxBindings)
 	}

@@ -60,7 +60,7 @@ func enforce(name string, params map[string]any, types ...string) ir.PolicyBindi
 
 func judge(t testing.TB, changes []policy.Change, bindings ...ir.PolicyBinding) (policy.Verdict, error) {
 	t.Helper()
-	return new(policy.Set).Judge(context.Background(), changes, bindings)
+	return new(policy.Set).Evaluate(context.Background(), changes, bindings)
 }
 
 // messages are the violations on a line each.
@@ -222,7 +222,7 @@ func TestOrderAndResults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v, err := set.Judge(t.Context(), changes, []ir.PolicyBinding{
+	v, err := set.Evaluate(t.Context(), changes, []ir.PolicyBinding{
 		{Name: policy.RequireTags, Level: policy.Advisory, Params: map[string]any{"keys": "cost"}},
 		enforce(policy.RequireTags, map[string]any{"keys": "env"}),
 		enforce(policy.RequireSecretRefs, nil),
@@ -264,7 +264,7 @@ func TestDigests(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		v, err := set.Judge(t.Context(), nil, nil)
+		v, err := set.Evaluate(t.Context(), nil, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -367,7 +367,7 @@ func TestMessagesAreFitToBeShown(t *testing.T) {
 func TestACancelledContextEndsThePlan(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := new(policy.Set).Judge(ctx, []policy.Change{tagged(nil)}, []ir.PolicyBinding{enforce(policy.RequireTags, nil)}); !errors.Is(err, context.Canceled) {
+	if _, err := new(policy.Set).Evaluate(ctx, []policy.Change{tagged(nil)}, []ir.PolicyBinding{enforce(policy.RequireTags, nil)}); !errors.Is(err, context.Canceled) {
 		t.Errorf("%v", err)
 	}
 }
@@ -395,7 +395,7 @@ func TestLawsOfJudging(t *testing.T) {
 			bindings = append(bindings, b)
 		}
 		all := func(changes []policy.Change, bindings []ir.PolicyBinding) []policy.Violation {
-			v, err := new(policy.Set).Judge(context.Background(), changes, bindings)
+			v, err := new(policy.Set).Evaluate(context.Background(), changes, bindings)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -34,12 +34,12 @@ type Values struct {
 // It returns an error for a handle without a value, for an invalid operand (including an unresolved
 // secret) and for a result larger than MaxValue; see TooLarge.
 func (vs Values) Resolve(v any) (any, error) {
-	resolved, _, err := vs.Sized(v)
+	resolved, _, err := vs.ResolveWithSize(v)
 	return resolved, err
 }
 
-// Sized is like Resolve, and also returns the size of the result in bytes of JSON without escapes.
-func (vs Values) Sized(v any) (resolved any, size int, err error) {
+// ResolveWithSize is like Resolve, and also returns the size of the result in bytes of JSON without escapes.
+func (vs Values) ResolveWithSize(v any) (resolved any, size int, err error) {
 	return vs.resolveLimited(v, MaxValue)
 }
 

@@ -25,7 +25,7 @@ func ruleText(code model.Kind) string {
 		return "The run was interrupted"
 	case model.HandleInText:
 		return "A handle was written into a text, which holds its name and not its value"
-	case model.HandleDecides:
+	case model.HandleInCondition:
 		return "A handle was asked what only its value could tell, which is known at apply"
 	case model.AssignmentIsLocal:
 		return "A compound assignment changes a name of the function only"

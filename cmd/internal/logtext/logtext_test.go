@@ -32,7 +32,7 @@ func FuzzEntry(f *testing.F) {
 			log.With(zap.String("of", text)).Warn(text, zap.Error(errors.New(text)), zap.Strings("list", []string{text}),
 				zap.Any("map", map[string]string{text: text}), zap.String("key"+text, "x"))
 			line, ended := strings.CutSuffix(out.String(), "\n")
-			if plain := strings.ReplaceAll(line, "\t", " "); !ended || !safetext.Seen(plain) {
+			if plain := strings.ReplaceAll(line, "\t", " "); !ended || !safetext.IsPrintable(plain) {
 				t.Fatalf("%s: %q", name, out.String())
 			}
 			if name != "json" {

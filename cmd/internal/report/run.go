@@ -89,7 +89,7 @@ func (r *Run) undone() (ids []string) {
 // untouched lists the nodes for which neither the resource nor the row changed.
 func (r *Run) untouched() (ids []string) {
 	for _, id := range r.Noop {
-		if _, waits := r.PutOff[id]; !waits && !slices.Contains(r.StateOnly, id) {
+		if _, waits := r.Postponed[id]; !waits && !slices.Contains(r.StateOnly, id) {
 			ids = append(ids, id)
 		}
 	}
@@ -174,7 +174,7 @@ func (r *Run) problems(s terminal.Screen) string {
 		line("rollback incomplete:", safetext.Name(id)+": "+r.RollbackFailed[id]+consequence)
 	}
 	each("not marked stale:", r.PoisonFailed, "; the next plan takes it for unchanged, which may be wrong: run `atlantide refresh --write` first")
-	each("put off:", r.PutOff, "")
+	each("put off:", r.Postponed, "")
 	each("left behind:", r.Orphaned, "")
 	for _, id := range r.Late {
 		line("written late:", id+": its call was under way when the lock was lost, and may have come over what another run made; refresh and plan again")

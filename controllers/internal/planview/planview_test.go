@@ -108,7 +108,7 @@ func TestRunShowsWhatWasPutOff(t *testing.T) {
 	id := p.Changes[0].NodeID
 	p.Changes[0].Action = plan.Update
 	report := apply.NewReport()
-	report.Noop, report.PutOff[id] = []string{id}, "plan again"
+	report.Noop, report.Postponed[id] = []string{id}, "plan again"
 	data, err := firstContents(View{Digest: "sha256:d", Plan: p, Report: report})
 	if err != nil {
 		t.Fatal(err)
@@ -237,7 +237,7 @@ func FuzzContents(f *testing.F) {
 			t.Fatal(err)
 		}
 		for key, shown := range data {
-			if !safetext.Seen(strings.ReplaceAll(shown, "\n", "")) {
+			if !safetext.IsPrintable(strings.ReplaceAll(shown, "\n", "")) {
 				t.Errorf("%s: %q", key, shown)
 			}
 		}

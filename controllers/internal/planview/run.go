@@ -84,7 +84,7 @@ func nodeResult(report *apply.Report, id string, planned, done plan.Action) map[
 	if taken, ok := report.Downgraded[id]; ok {
 		result["downgraded"] = taken
 	}
-	if reason, ok := report.PutOff[id]; ok {
+	if reason, ok := report.Postponed[id]; ok {
 		result["put_off"] = reason
 	}
 	return result

@@ -50,7 +50,7 @@ type Set map[string]Request
 // long or holds invisible characters.
 func Token(value string) string {
 	const longest = 253
-	if len(value) <= longest && safetext.Seen(value) {
+	if len(value) <= longest && safetext.IsPrintable(value) {
 		return value
 	}
 	return ir.SHA256([]byte(value))

@@ -13,7 +13,7 @@ func (l *lowerer) def(s *syntax.FunctionDef) []star.Stmt {
 	if l.scope.kind == scopeModule && len(l.frame.loops) == 0 {
 		return []star.Stmt{def} // made once
 	}
-	return []star.Stmt{def, l.do(l.call(s.Pos, Made, l.read(s.NamePos, s.Name)))}
+	return []star.Stmt{def, l.do(l.call(s.Pos, ChargeValue, l.read(s.NamePos, s.Name)))}
 }
 
 func (l *lowerer) function(s *syntax.FunctionDef, params []star.Expr, name *star.Ident) *star.DefStmt {

@@ -41,9 +41,9 @@ func (l *lowerer) expr(e syntax.Expr) star.Expr {
 	case *syntax.Slice:
 		return l.call(e.Pos, Slice, l.optional(e.Pos, e.Lower), l.optional(e.Pos, e.Upper), l.optional(e.Pos, e.Step))
 	case *syntax.List:
-		return l.call(e.Pos, Made, l.list(e.Pos, l.exprs(e.Elts)))
+		return l.call(e.Pos, ChargeValue, l.list(e.Pos, l.exprs(e.Elts)))
 	case *syntax.Tuple:
-		return l.call(e.Pos, Made, l.tuple(e.Pos, l.exprs(e.Elts)))
+		return l.call(e.Pos, ChargeValue, l.tuple(e.Pos, l.exprs(e.Elts)))
 	case *syntax.Set:
 		return l.call(e.Pos, Set, l.list(e.Pos, l.exprs(e.Elts)))
 	case *syntax.Dict:
@@ -55,9 +55,9 @@ func (l *lowerer) expr(e syntax.Expr) star.Expr {
 	case *syntax.SetComp:
 		return l.call(e.Pos, Set, l.comprehension(e.Pos, e.Generators, func() star.Expr { return l.expr(e.Elt) }))
 	case *syntax.DictComp:
-		return l.call(e.Pos, Dict, l.comprehension(e.Pos, e.Generators, func() star.Expr { return l.call(e.Pos, Made, l.pair(e.Key, e.Value)) }))
+		return l.call(e.Pos, Dict, l.comprehension(e.Pos, e.Generators, func() star.Expr { return l.call(e.Pos, ChargeValue, l.pair(e.Key, e.Value)) }))
 	case *syntax.Lambda:
-		return l.call(e.Pos, Made, l.lambda(e))
+		return l.call(e.Pos, ChargeValue, l.lambda(e))
 	case *syntax.Starred:
 		return l.expr(e.Value)
 	}

@@ -17,39 +17,39 @@ import (
 // Intrinsics that a lowered file calls. No name in a config can start with "%". Binary, Unary and Compare return the
 // names for operators.
 const (
-	Undefined = "%undefined" // (name): a name that is bound nowhere
-	Made      = "%made"      // (v): charges for a new list, tuple or function and returns it
-	Frame     = "%frame"     // (slots, held): charges for a frame and returns True
-	Unset     = "%unset"     // value of a local that was not assigned yet
-	IsSet     = "%isset"     // (v): v is not Unset
-	Builtin   = "%builtin"   // (name): the builtin of that name
-	GetAttr   = "%getattr"   // (x, name)
-	GetItem   = "%getitem"   // (x, key)
-	Store     = "%store"     // (value, x, key): x[key] = value
-	Rebind    = "%rebind"    // (x, name, op, param, own): returns x, the old value in a compound assignment; param: name is a parameter; own: the function has assigned it
-	Slice     = "%slice"     // (lower, upper, step)
-	Iter      = "%iter"      // (x): what a for statement walks
-	Collect   = "%collect"   // (x): what a comprehension walks
-	Unpack    = "%unpack"    // (x, count, index of the starred target or -1)
-	Call      = "%call"      // (f, args…, k=v…)
-	Apply     = "%apply"     // (f, args, [(k, v)…]): a call with a starred or a long argument list
-	Chain     = "%chain"     // (items…): all items in one sequence
-	Set       = "%set"       // (list)
-	Dict      = "%dict"      // ([(k, v)…])
-	Format    = "%format"    // (x, conversion, spec)
-	Join      = "%join"      // (list of texts)
-	Enter     = "%enter"     // (manager): the value that "as" binds
-	Exit      = "%exit"      // (manager)
-	Import    = "%import"    // (module with its leading dots, name)
-	Base      = "%base"      // (class name, base)
-	Field     = "%field"     // (class name, field, type, nullable[, default])
-	Schema    = "%schema"    // (class name, base, fields)
-	Ellipsis  = "%ellipsis"  // the value of "..."
-	Bytes     = "%bytes"     // (text)
-	Component = "%component" // (class name, base, [(kind of member, name, value)…])
-	Super     = "%super"     // (class, self): the __init__ of the class's base, bound to self
-	SetAttr   = "%setattr"   // (value, x, name): x.name = value
-	Raise     = "%raise"     // (error class, text)
+	Undefined   = "%undefined" // (name): a name that is bound nowhere
+	ChargeValue = "%charge"    // (v): charges for a new list, tuple or function and returns it
+	Frame       = "%frame"     // (slots, held): charges for a frame and returns True
+	Unset       = "%unset"     // value of a local that was not assigned yet
+	IsSet       = "%isset"     // (v): v is not Unset
+	Builtin     = "%builtin"   // (name): the builtin of that name
+	GetAttr     = "%getattr"   // (x, name)
+	GetItem     = "%getitem"   // (x, key)
+	Store       = "%store"     // (value, x, key): x[key] = value
+	Rebind      = "%rebind"    // (x, name, op, param, own): returns x, the old value in a compound assignment; param: name is a parameter; own: the function has assigned it
+	Slice       = "%slice"     // (lower, upper, step)
+	Iter        = "%iter"      // (x): what a for statement walks
+	Collect     = "%collect"   // (x): what a comprehension walks
+	Unpack      = "%unpack"    // (x, count, index of the starred target or -1)
+	Call        = "%call"      // (f, args…, k=v…)
+	Apply       = "%apply"     // (f, args, [(k, v)…]): a call with a starred or a long argument list
+	Chain       = "%chain"     // (items…): all items in one sequence
+	Set         = "%set"       // (list)
+	Dict        = "%dict"      // ([(k, v)…])
+	Format      = "%format"    // (x, conversion, spec)
+	Join        = "%join"      // (list of texts)
+	Enter       = "%enter"     // (manager): the value that "as" binds
+	Exit        = "%exit"      // (manager)
+	Import      = "%import"    // (module with its leading dots, name)
+	Base        = "%base"      // (class name, base)
+	Field       = "%field"     // (class name, field, type, nullable[, default])
+	Schema      = "%schema"    // (class name, base, fields)
+	Ellipsis    = "%ellipsis"  // the value of "..."
+	Bytes       = "%bytes"     // (text)
+	Component   = "%component" // (class name, base, [(kind of member, name, value)…])
+	Super       = "%super"     // (class, self): the __init__ of the class's base, bound to self
+	SetAttr     = "%setattr"   // (value, x, name): x.name = value
+	Raise       = "%raise"     // (error class, text)
 )
 
 // BinaryOps, UnaryOps and CompareOps are the operators that can occur.

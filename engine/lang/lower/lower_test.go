@@ -46,7 +46,7 @@ func TestRecipes(t *testing.T) {
 		{"a comprehension's variable has a name of its own", "x = [x for x in str]",
 			"if False {x = None}; x = [x%t1 for x%t1 in %collect(str)]"},
 		{"a closure in a comprehension gets a scope per round", "x = [lambda: i for i in str]",
-			"if False {x = None}; x = [(lambda i%t1: %made(lambda: i%t1))(i%t1) for i%t1 in %collect(str)]"},
+			"if False {x = None}; x = [(lambda i%t1: %charge(lambda: i%t1))(i%t1) for i%t1 in %collect(str)]"},
 		{"patterns in a comprehension", "x = [a for (a, *b) in str]",
 			"if False {x = None}; x = [a%t2 for %t1 in %collect(str) for (a%t2, b%t3) in [%unpack(%t1, 2, 1)]]"},
 		{"for and else", "for i in str:\n    break\nelse:\n    i = 1",
@@ -61,13 +61,13 @@ func TestRecipes(t *testing.T) {
 			"if False {a = None}; %t1 = 1; a = %t1; %store(%t1, %undefined('b'), 0)"},
 		{"starred calls keep their order", "str(1, *len, 2, k=3)",
 			"%apply(str, %chain([[1], len, [2]]), [('k', 3)])"},
-		{"displays", "{1: 2}, {3}, str[1:]", "%made((%dict([(1, 2)]), %set([3]), %getitem(str, %slice(1, None, None))))"},
+		{"displays", "{1: 2}, {3}, str[1:]", "%charge((%dict([(1, 2)]), %set([3]), %getitem(str, %slice(1, None, None))))"},
 		{"an f-string is a list of parts", "f'a{str!r:>{len}}'", "%join(['a', %format(str, 'r', %join(['>', %format(len, '', '')]))])"},
 		{"the class form", "class A(EnvSchema):\n    'doc'\n    x: int = 1\n    y: str | None",
 			"if False {A = None}; A = %schema('A', %base('A', %undefined('EnvSchema')), [%field('A', 'x', 'int', False, 1), %field('A', 'y', 'str', True)])"},
 		{"imports", "from atlantide.core import Stack as S, output",
 			"if False {S = None; output = None}; S = %import('atlantide.core', 'Stack'); output = %import('atlantide.core', 'output')"},
-		{"large numbers, bytes, ellipsis", "12345678901234567890123, b'x', ...", "%made((12345678901234567890123, %bytes('x'), %ellipsis))"},
+		{"large numbers, bytes, ellipsis", "12345678901234567890123, b'x', ...", "%charge((12345678901234567890123, %bytes('x'), %ellipsis))"},
 	} {
 		t.Run(c.why, func(t *testing.T) {
 			if got := stmts(lowered(t, c.text).Stmts); got != c.want {

@@ -52,7 +52,7 @@ func GetAttr(t *starlark.Thread, x starlark.Value, name string) (starlark.Value,
 		if err != nil {
 			return nil, err
 		}
-		return Fresh(t, v)
+		return ChargeContainer(t, v)
 	}
 	return nil, errNoAttr(x, name)
 }

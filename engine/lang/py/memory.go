@@ -22,8 +22,8 @@ const (
 	freeEntries = 8
 )
 
-// Made charges for a list, tuple or function that the interpreter created itself, and returns it.
-func Made(t *starlark.Thread, v starlark.Value) (starlark.Value, error) {
+// ChargeValue charges for a list, tuple or function that the interpreter created itself, and returns it.
+func ChargeValue(t *starlark.Thread, v starlark.Value) (starlark.Value, error) {
 	m := MeterOf(t)
 	switch v := v.(type) {
 	case *starlark.List:
@@ -36,8 +36,8 @@ func Made(t *starlark.Thread, v starlark.Value) (starlark.Value, error) {
 	return v, nil
 }
 
-// Fresh charges for a new container by its length, and returns it.
-func Fresh(t *starlark.Thread, v starlark.Value) (starlark.Value, error) {
+// ChargeContainer charges for a new container by its length, and returns it.
+func ChargeContainer(t *starlark.Thread, v starlark.Value) (starlark.Value, error) {
 	if !isContainer(v) {
 		return v, nil
 	}
@@ -71,13 +71,13 @@ func Frame(t *starlark.Thread, slots int64, held bool) error {
 // Limit returns the memory limit for all values, in bytes.
 func (m *Meter) Limit() int64 { return m.limits.MaxTotalBytes }
 
-// Room returns the remaining memory budget, in bytes.
-func (m *Meter) Room() int64 { return max(0, m.limits.MaxTotalBytes-m.bytes-m.frames) }
+// BytesLeft returns the remaining memory budget, in bytes.
+func (m *Meter) BytesLeft() int64 { return max(0, m.limits.MaxTotalBytes-m.bytes-m.frames) }
 
 // Reserve charges bytes against the total memory limit. Unlike Alloc, it does not apply the limit for a single value.
 func (m *Meter) Reserve(bytes int64) error {
 	bytes = satAdd(bytes, valueBytes)
-	if bytes > m.Room() {
+	if bytes > m.BytesLeft() {
 		return memoryErrorf("the config makes more than %d bytes of values; make fewer or smaller ones", m.limits.MaxTotalBytes)
 	}
 	m.bytes += bytes

@@ -80,8 +80,8 @@ func Boundary(text string, at int) int {
 	return at
 }
 
-// Seen reports whether every character of s is visible without escaping.
-func Seen(s string) bool { return firstUnsafe(s, false, false) == len(s) }
+// IsPrintable reports whether every character of s is visible without escaping.
+func IsPrintable(s string) bool { return firstUnsafe(s, false, false) == len(s) }
 
 // JSON returns an equivalent JSON text with every hidden character in its strings escaped. White space between values
 // is kept.

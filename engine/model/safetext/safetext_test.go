@@ -91,7 +91,7 @@ func original(name string) string {
 				if size == 2 {
 					text = string([]byte{byte(value)})
 				}
-				is = !safetext.Seen(text)
+				is = !safetext.IsPrintable(text)
 			}
 		}
 		if !is {
@@ -116,7 +116,7 @@ func checkForms(t interface{ Fatalf(string, ...any) }, text string) {
 			t.Fatalf("%q became %q", text, form)
 		}
 	}
-	if strings.Contains(name+line, "\n") || !safetext.Seen(name) || !safetext.Seen(line) {
+	if strings.Contains(name+line, "\n") || !safetext.IsPrintable(name) || !safetext.IsPrintable(line) {
 		t.Fatalf("%q is not on one line: %q, %q", text, name, line)
 	}
 	if got := original(name); got != text {
@@ -125,7 +125,7 @@ func checkForms(t interface{ Fatalf(string, ...any) }, text string) {
 	if safetext.Line(name) != name || safetext.Line(line) != line || safetext.Lines(lines) != lines {
 		t.Fatalf("%q is escaped twice: %q, %q, %q", text, name, line, lines)
 	}
-	if safetext.Seen(text) != (line == text) {
+	if safetext.IsPrintable(text) != (line == text) {
 		t.Fatalf("%q is said to be seen, and becomes %q", text, line)
 	}
 }
@@ -145,7 +145,7 @@ func checkCuts(t interface{ Fatalf(string, ...any) }, text string, limit int) {
 	if end := safetext.Boundary(name, len(kept)); end != len(kept) {
 		t.Fatalf("%q of %q is cut inside of an escape", clipped, name)
 	}
-	if short := safetext.Short(text, limit); utf8.RuneCountInString(short) > limit || !safetext.Seen(short) {
+	if short := safetext.Short(text, limit); utf8.RuneCountInString(short) > limit || !safetext.IsPrintable(short) {
 		t.Fatalf("%q in short is %q", text, short)
 	}
 }
@@ -186,7 +186,7 @@ func TestLaws(t *testing.T) {
 // Every character by itself, so that no table leaves one out.
 func TestEveryCharacter(t *testing.T) {
 	for r := rune(0); r <= utf8.MaxRune; r++ {
-		if unsafe(r) && safetext.Seen(string(r)) && utf8.ValidRune(r) {
+		if unsafe(r) && safetext.IsPrintable(string(r)) && utf8.ValidRune(r) {
 			t.Errorf("%U comes through", r)
 		}
 	}

@@ -190,7 +190,7 @@ func BenchmarkRules(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		if v, err := set.Judge(context.Background(), changes, nil); err != nil || len(v.Violations) > 0 {
+		if v, err := set.Evaluate(context.Background(), changes, nil); err != nil || len(v.Violations) > 0 {
 			b.Fatal(v.Violations, err)
 		}
 	}
