@@ -16,6 +16,7 @@ func tables() []*model.ResourceType {
 		or(mutable("point_in_time_recovery", boolean, "Keep continuous backups."), false),
 		computed("arn", text, "ARN."),
 	})
+	table.Address = address(model.AliasField, model.RegionField, "table_name")
 	table.Constants = actions("dynamodb", "GetItem", "PutItem", "DeleteItem", "Query", "Scan")
 	return []*model.ResourceType{table}
 }

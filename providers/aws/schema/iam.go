@@ -16,6 +16,8 @@ func identity() []*model.ResourceType {
 		Fields: []string{"assumed_by", "assume_role_policy"}, Must: "give exactly 1 of assumed_by and assume_role_policy",
 		Require: exactlyOne(notNull("assumed_by"), notNull("assume_role_policy")),
 	}}
+	role.Address = address(model.AliasField, "role_name")
+	role.Address.IgnoreCase = true
 	role.Constants = actions("iam", "PassRole", "GetRole", "TagRole")
 
 	policy := resource("IamPolicy", "A policy inside of a role.", global(), []model.Field{
@@ -23,5 +25,7 @@ func identity() []*model.ResourceType {
 		immutable("policy_name", text, "Name of the policy in the role."),
 		opaque(compared(model.EqualPolicy, mutable("statements", statements, "Statements, as allow() and deny() make them."))),
 	})
+	policy.Address = address("role_arn", "policy_name")
+	policy.Address.IgnoreCase = true
 	return []*model.ResourceType{role, by(policy, "role_arn", "policy_name")}
 }

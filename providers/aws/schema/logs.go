@@ -9,6 +9,7 @@ func logs() []*model.ResourceType {
 		or(mutable("retention_days", integer, "Days for which events are kept."), int64(14)),
 		computed("arn", text, "ARN, ending in ':*'."),
 	})
+	group.Address = address(model.AliasField, model.RegionField, "log_group_name")
 	group.Constants = actions("logs", "CreateLogStream", "PutLogEvents")
 	return []*model.ResourceType{group}
 }

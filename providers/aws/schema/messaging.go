@@ -46,12 +46,15 @@ func messaging() []*model.ResourceType {
 			Require: implies(given("dead_letter_target_arn"), passes("max_receive_count", model.Check{Kind: model.CheckRange, Min: new(1.0)})),
 		},
 	}
+	queue.Address = address(model.AliasField, model.RegionField, "queue_name", "fifo")
+	queue.Address.OptionalSuffix = fifoSuffix
 	queue.Constants = actions("sqs", "SendMessage", "ReceiveMessage", "DeleteMessage", "GetQueueUrl", "GetQueueAttributes", "PurgeQueue")
 
 	topic := resource("SnsTopic", "A topic.", tagged(), []model.Field{
 		named(immutable("name", text, "Name.")),
 		computed("arn", text, "ARN."),
 	})
+	topic.Address = address(model.AliasField, model.RegionField, "name")
 	topic.Constants = actions("sns", "Publish", "Subscribe")
 
 	subscription := resource("SnsSubscription", "The subscription of an endpoint to a topic.", regional(), []model.Field{
@@ -60,5 +63,6 @@ func messaging() []*model.ResourceType {
 		immutable("endpoint", text, "Where messages are delivered, in the form of the protocol."),
 		computed("subscription_arn", text, "ARN."),
 	})
+	subscription.Address = address("topic_arn", "protocol", "endpoint")
 	return []*model.ResourceType{queue, topic, by(subscription, "topic_arn", "protocol", "endpoint")}
 }

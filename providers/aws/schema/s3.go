@@ -20,12 +20,14 @@ func storage() []*model.ResourceType {
 		computed("objects_arn", text, "ARN pattern of all objects."),
 		computed("regional_domain_name", text, "Host name of the bucket in its region."),
 	})
+	bucket.Address = address("bucket")
 	bucket.Constants = actions("s3", "ListBucket", "GetBucketLocation", "GetObject", "PutObject", "DeleteObject")
 
 	policy := resource("S3BucketPolicy", "The policy of a bucket; a bucket has one.", global(), []model.Field{
 		immutable("bucket", text, "Name of the bucket."),
 		opaque(compared(model.EqualPolicy, mutable("statements", statements, "Statements, as allow() and deny() make them."))),
 	})
+	policy.Address = address("bucket")
 
 	folder := resource("S3Folder", "The files of a folder of the source tree, as objects.", regional(), []model.Field{
 		immutable("bucket", text, "Name of the bucket."),
@@ -35,5 +37,6 @@ func storage() []*model.ResourceType {
 		or(mutable("cache_control", text, "Cache-Control of every object; empty sends none."), ""),
 		compared(model.EqualMap, from(computed("uploaded", textMap, "Hex SHA-256 of what was uploaded by key."), "prefix", "source_path", "manifest")),
 	})
+	folder.Address = address("bucket", "prefix", "source_path") // different folders may share a prefix
 	return []*model.ResourceType{bucket, by(policy, "bucket"), by(folder, "bucket", "prefix")}
 }

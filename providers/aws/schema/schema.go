@@ -9,7 +9,6 @@
 //   - schema.go: New, which collects everything
 //   - field.go: constructors of fields, and those that many types share
 //   - check.go: constructors of constraints
-//   - address.go: when two nodes are the same object
 //
 // Types:
 //   - s3.go: buckets, their policies and folders
@@ -57,7 +56,6 @@ func New() *model.ProviderSchema {
 	}
 	for _, t := range s.Types {
 		deriveOutputs(t)
-		t.Address = address(t.Class)
 	}
 	return s
 }
@@ -103,6 +101,13 @@ func identified(by string, t *model.ResourceType) *model.ResourceType {
 func by(t *model.ResourceType, inputs ...string) *model.ResourceType {
 	t.Identity = inputs
 	return t
+}
+
+// address declares that two nodes with equal values in these inputs are the same object at AWS.
+// The engine then keeps the delete of one node, or of the old half of a replace, from removing
+// what the other has just created.
+func address(inputs ...string) *model.Address {
+	return &model.Address{Kind: model.AddressExact, Fields: inputs}
 }
 
 // actions makes the class attribute Action of a type: "Publish" is "sns:Publish".

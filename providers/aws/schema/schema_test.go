@@ -1,8 +1,16 @@
 package schema
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+)
 
 func TestAddress(t *testing.T) {
+	addresses := map[string]*model.Address{}
+	for _, declared := range New().Types {
+		addresses[declared.Class] = declared.Address
+	}
 	for _, c := range []struct {
 		reason, class, field string
 		other                any // the value of the field in the second node; all others are "x"
@@ -20,7 +28,7 @@ func TestAddress(t *testing.T) {
 		{"each region has its own tables", "DynamoDbTable", "region", "y", false},
 		{"each account has its own log groups", "CloudWatchLogGroup", "provider_alias", "y", false},
 	} {
-		a, inputs := address(c.class), map[string]any{}
+		a, inputs := addresses[c.class], map[string]any{}
 		for _, field := range a.Fields {
 			inputs[field] = "x"
 		}
