@@ -1,7 +1,7 @@
 // Command atlantide runs the engine from a shell, without a cluster.
 //
-// The package holds flags, wiring and exit codes. Results are rendered by the packages under
-// cmd/internal, and decisions are made by the engine. It must not import Kubernetes.
+// The package holds flags, wiring and exit codes. Results longer than a line or two are rendered
+// under cmd/internal, and decisions are made by the engine. It must not import Kubernetes.
 //
 // To add a command, write NAME.go, list its constructor in root.go, render its result in
 // cmd/internal/report, and describe it in docs/cli.md.

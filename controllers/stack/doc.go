@@ -22,7 +22,7 @@
 //   - planning.go: compiling, planning and recording the plan
 //   - planview.go: publishing the plan's ConfigMap
 //   - policy.go: plans that a policy blocks
-//   - approval.go: the rules of approvals
+//   - approval.go: when a plan needs an approval, and when one counts
 //   - approvalevents.go: Events about approvals
 //   - handover.go: resuming an approved run after a shutdown
 //

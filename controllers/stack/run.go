@@ -120,8 +120,8 @@ func (n *run) observe(e apply.Event) {
 	n.log.Add(e)
 }
 
-// placeOf is the state that a run works on. Its store accepts writes only while the run's
-// plan record is being applied (AP-25).
+// placeOf is the state that a run works on. Its store accepts write-aheads only while the run's
+// plan record is being applied (LS-15).
 func (r *Reconciler) placeOf(n *run) engine.Place {
 	return engine.Place{Partition: n.scope.partition(), Store: r.Store.UnderPlan(n.record.ID, n.record.Hash), Locker: n.lock, Secrets: n.scope.secrets()}
 }

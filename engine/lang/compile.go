@@ -27,7 +27,7 @@ type Options struct {
 	Schemas *model.Schemas // required
 	Inputs  map[string]any // model.Values
 	Envs    []string       // requested environments; nil = all declared
-	Fuel    int64          // steps; 0 = 5,000,000 (lang.md §7.3)
+	Fuel    int64          // units of four steps; 0 = 5,000,000 (lang.md §7.3)
 	// DefaultTags act as the tags of a stack that encloses the whole config.
 	DefaultTags map[string]string
 	// Source is the tree of files that accompanies the config, including its components, or nil. Only files that the

@@ -63,7 +63,7 @@
 // Rendering:
 //   - summary.go: counts by action
 //   - json.go: the JSON form and the stored body
-//   - text.go: the text form
+//   - text.go: the text form, and the line of each change
 //   - textblocks.go: fitting the text into a size limit
 //   - textfields.go: the lines for field changes
 //   - textvalues.go: formatting one value

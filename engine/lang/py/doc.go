@@ -1,6 +1,6 @@
 // Package py implements Python's semantics for go.starlark.net values: operators, comparison, formatting, iteration,
 // calls, built-in functions and methods, and the language's pure functions. A Meter charges fuel and memory for each
-// operation before it runs (lang.md §4.2–§8.2).
+// operation (lang.md §4.2–§8.2).
 //
 // It must never know a syntax tree, a source position, a resource, a stack or an environment. Values defined elsewhere
 // take part through the optional interfaces in hooks.go.

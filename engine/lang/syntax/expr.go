@@ -294,7 +294,7 @@ func (p *parser) primary() Expr {
 	}
 }
 
-// openBracket and close1 consume a bracket and track the nesting level.
+// openBracket and closeBracket consume a bracket and track the nesting level.
 func (p *parser) openBracket() token {
 	p.level++
 	return p.next()

@@ -43,7 +43,7 @@ func unavailable(err error) error {
 	return state.ErrUnavailable
 }
 
-// isUnavailable reports whether a retry may help: no connection, no response, or an SQLSTATE listed in LS-22.
+// isUnavailable reports whether a retry may help: no connection, no response, or a transient SQLSTATE (LS-22).
 func isUnavailable(err error) bool {
 	var pg *pgconn.PgError
 	var connect *pgconn.ConnectError
