@@ -19,7 +19,7 @@ func isReadOnlyDir(err error) bool {
 // openImmutable opens the file as immutable, for a user who can write neither it nor its directory. It returns nil if a
 // non-empty WAL file exists, because the main file alone is then out of date.
 func (s *Store) openImmutable() (*sql.DB, error) {
-	if journal, err := os.Stat(s.options.Path + "-wal"); err == nil && journal.Size() > 0 {
+	if journal, err := os.Stat(sidecarBase(s.options.Path) + "-wal"); err == nil && journal.Size() > 0 {
 		return nil, nil
 	}
 	s.mu.Lock()

@@ -77,3 +77,16 @@ func TestReadOnlyFolder(t *testing.T) {
 		})
 	}
 }
+
+// SQLite keeps the WAL file beside the target of a symlink, not beside the link.
+func TestImmutableOpenFindsTheWALBehindASymlink(t *testing.T) {
+	writer := open(t, filepath.Join(t.TempDir(), "state.db"))
+	take(t, writer, "run")
+	link := filepath.Join(t.TempDir(), "link.db")
+	if err := os.Symlink(writer.options.Path, link); err != nil {
+		t.Fatal(err)
+	}
+	if db, err := open(t, link).openImmutable(); db != nil || err != nil {
+		t.Errorf("a file with a non-empty WAL was opened as immutable (error: %v)", err)
+	}
+}

@@ -55,12 +55,9 @@ func (s *Store) checkPlainTables(ctx context.Context, tx *sql.Tx) error {
 }
 
 // checkSidecars rejects sidecar files (-wal, -shm, -journal) that are not regular files, since a repository may have
-// planted them. They are located next to the database after resolving symlinks. SQLite itself would report a symlink as
-// a permission error, and block on a FIFO.
+// planted them. SQLite itself would report a symlink as a permission error, and block on a FIFO.
 func checkSidecars(path string) error {
-	if target, err := filepath.EvalSymlinks(path); err == nil {
-		path = target
-	}
+	path = sidecarBase(path)
 	for _, suffix := range []string{"-wal", "-shm", "-journal"} {
 		info, err := os.Lstat(path + suffix)
 		switch {
@@ -72,4 +69,12 @@ func checkSidecars(path string) error {
 		}
 	}
 	return nil
+}
+
+// sidecarBase returns the path that SQLite names the sidecar files after: the database's, with symlinks resolved.
+func sidecarBase(path string) string {
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		return target
+	}
+	return path
 }
