@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/providers/aws/awstest"
 )
 
@@ -50,4 +51,24 @@ func TestS3FolderRecoveryLeavesTheNewHalfOfAReplace(t *testing.T) {
 	if live := o.read(o.find); strings.Count(live, "<Key>") != 2 || strings.Count(live, "<Key>www/v2/") != 2 {
 		t.Errorf("want the two new objects alone, got %s", live)
 	}
+}
+
+// Both halves would have www/index.html, and the delete of either would take it from the other.
+func TestS3FolderRefusesACreateFirstReplaceOntoItsOwnKeys(t *testing.T) {
+	o := newFolder(t)
+	before := o.config(o.first)
+	o.args = `bucket="$name", source_path="site"`
+	_, err := o.tryApply(o.config(version{args: "lifecycle=Lifecycle(create_before_destroy=True)"}), plan.OnFailureRollback)
+	if err == nil || !strings.Contains(err.Error(), "without create_before_destroy") {
+		t.Errorf("want a refusal, got %v", err)
+	}
+	if live := o.liveSettings(); !strings.Contains(live, "first page") {
+		t.Errorf("the old page is gone: %s", live)
+	}
+	o.apply(before) // deletes the new half
+	o.expectSettled(before)
+
+	destroyFirst := o.config(version{})
+	o.apply(destroyFirst)
+	o.expectSettled(destroyFirst)
 }

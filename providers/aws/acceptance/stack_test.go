@@ -38,6 +38,9 @@ var sourceTree = fstest.MapFS{
 	"first/old.css":     {Data: []byte("old")},
 	"second/index.html": {Data: []byte("second page")},
 	"second/new.css":    {Data: []byte("new")},
+
+	"site/robots.txt":     {Data: []byte("robots")},
+	"site/www/index.html": {Data: []byte("site page")},
 }
 
 // stack is one owner with its state, and the engine that runs it.

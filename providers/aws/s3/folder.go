@@ -106,7 +106,7 @@ func (f *folder) Read(ctx context.Context) (model.Observed, error) {
 	uploaded, manifest := map[string]any{}, map[string]any{}
 	observed := model.Observed{"uploaded": uploaded, "manifest": manifest}
 	for _, key := range slices.Sorted(maps.Keys(live)) {
-		if object := live[key]; importing || f.uploaded[key] != nil || object.mark == f.Mark() {
+		if object := live[key]; importing || f.uploaded[key] != nil || f.owns(object) {
 			uploaded[key], manifest[strings.TrimPrefix(key, f.Text("prefix"))] = object.digest, object.digest
 			object.mark.Observe(observed)
 		}
@@ -131,7 +131,7 @@ func (f *folder) Delete(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	own := keysWhere(unrecorded, func(key string) bool { return unrecorded[key].mark == f.Mark() })
+	own := keysWhere(unrecorded, func(key string) bool { return f.owns(unrecorded[key]) })
 	return f.remove(ctx, slices.AppendSeq(own, maps.Keys(f.uploaded)))
 }
 

@@ -56,8 +56,14 @@ func (f *folder) inspect(ctx context.Context, keys []string) (map[string]object,
 	})
 }
 
+// owns reports whether an object that is not recorded is the folder's. Both halves of a
+// create-first replace have the same mark, so a new folder owns only what its own attempt uploaded.
+func (f *folder) owns(o object) bool {
+	return o.mark == f.Mark() && (f.Confirmed() || o.attempt == f.Attempt)
+}
+
 // upload writes one object. A key that is not recorded is written only if it is free, or if the
-// object there has the folder's mark.
+// folder owns the object there.
 func (f *folder) upload(ctx context.Context, key string) error {
 	f.mu.Lock()
 	_, recorded := f.uploaded[key]
@@ -73,6 +79,12 @@ func (f *folder) upload(ctx context.Context, key string) error {
 	if live[key].mark != f.Mark() {
 		return resource.Faultf(model.FaultAlreadyExists,
 			"the object '%s' already exists in bucket '%s' and was not uploaded for this node; delete it, or import the folder", sourcetree.Shown(key), *f.name)
+	}
+	if !f.owns(live[key]) {
+		return resource.Faultf(model.FaultAlreadyExists,
+			"the object '%s' in bucket '%s' belongs to an earlier folder of this node; import it or, if it is being replaced, "+
+				"apply the old config again and then the new one without create_before_destroy",
+			sourcetree.Shown(key), *f.name)
 	}
 	return f.put(ctx, key, true)
 }
