@@ -59,8 +59,8 @@ func (b bucket) Read(ctx context.Context) (model.Observed, error) {
 		return nil, err
 	}
 	observed := model.Observed(b.outputs())
-	for _, observe := range []func(context.Context, model.Observed) error{b.observeVersioning, b.observeAccessBlock, b.observeEncryption} {
-		if err := observe(ctx, observed); err != nil {
+	for _, s := range b.settings() {
+		if err := s.observe(ctx, observed); err != nil {
 			return nil, err
 		}
 	}

@@ -2,6 +2,7 @@ package s3
 
 import (
 	"context"
+	"slices"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
@@ -16,16 +17,49 @@ var tagCodec = resource.TagCodec[types.Tag]{
 	Split: func(t types.Tag) (*string, *string) { return t.Key, t.Value },
 }
 
-// configure writes every setting. The tags come first, because they prove ownership. The
+// setting is a part of a bucket's configuration that S3 reads and writes as a whole.
+type setting struct {
+	fields  []string
+	observe func(context.Context, model.Observed) error
+	put     func(context.Context) error
+}
+
+func (b bucket) settings() []setting {
+	return []setting{
+		{[]string{"versioning"}, b.observeVersioning, b.putVersioning},
+		{[]string{"block_public_access"}, b.observeAccessBlock, b.putAccessBlock},
+		{[]string{"encryption", "kms_key_id"}, b.observeEncryption, b.putEncryption},
+	}
+}
+
+// configure converges every setting. The tags come first, because they prove ownership. The
 // requests are sequential: S3 aborts concurrent changes of one bucket.
 func (b bucket) configure(ctx context.Context, live resource.Tags) error {
 	tagging := &types.Tagging{TagSet: tagCodec.List(live.Merged(b.Tags()))}
 	if _, err := b.api.PutBucketTagging(ctx, &s3.PutBucketTaggingInput{Bucket: b.name, Tagging: tagging}); err != nil {
 		return err
 	}
-	for _, put := range []func(context.Context) error{b.putVersioning, b.putAccessBlock, b.putEncryption} {
-		if err := put(ctx); err != nil {
+	for _, s := range b.settings() {
+		if err := b.converge(ctx, s); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// converge writes a setting only if it is new, changed or drifted. A write resets what the inputs
+// cannot express, such as a bucket key or a partial public access block.
+func (b bucket) converge(ctx context.Context, s setting) error {
+	if !b.Confirmed() || slices.ContainsFunc(s.fields, func(field string) bool { return b.Prior.Inputs[field] != b.Inputs[field] }) {
+		return s.put(ctx)
+	}
+	live := model.Observed{}
+	if err := s.observe(ctx, live); err != nil {
+		return err
+	}
+	for field, value := range live {
+		if value != b.Inputs[field] {
+			return s.put(ctx)
 		}
 	}
 	return nil

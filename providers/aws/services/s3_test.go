@@ -67,6 +67,26 @@ func TestBucketSettingsDoNotDrift(t *testing.T) {
 	}
 }
 
+func TestBucketUpdateKeepsWhatTheInputsCannotExpress(t *testing.T) {
+	c := newCloud(t)
+	n := c.created("S3Bucket", values{"encryption": "aws:kms", "block_public_access": false})
+	c.byHand("s3.PutPublicAccessBlock", c.name+"?publicAccessBlock",
+		"<PublicAccessBlockConfiguration><IgnorePublicAcls>true</IgnorePublicAcls></PublicAccessBlockConfiguration>")
+	c.byHand("s3.PutBucketEncryption", c.name+"?encryption", "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>"+
+		"<SSEAlgorithm>aws:kms</SSEAlgorithm><KMSMasterKeyID>by-hand</KMSMasterKeyID></ApplyServerSideEncryptionByDefault>"+
+		"<BucketKeyEnabled>true</BucketKeyEnabled></Rule></ServerSideEncryptionConfiguration>")
+	c.must(n.update(values{"versioning": true}))
+	c.wantText(c.byHand("s3.GetPublicAccessBlock", c.name+"?publicAccessBlock", ""), "<IgnorePublicAcls>true")
+	for _, kept := range []string{"by-hand", "<BucketKeyEnabled>true"} {
+		c.wantText(c.byHand("s3.GetBucketEncryption", c.name+"?encryption", ""), kept)
+	}
+
+	n.Prior.Inputs["kms_key_id"] = "by-hand" // a key that the config drops is removed
+	c.must(n.update(nil))
+	n.Inputs["kms_key_id"] = "by-hand"
+	n.wantLive(values{"kms_key_id": nil})
+}
+
 func TestUntaggedBucket(t *testing.T) {
 	c := newCloud(t)
 	n := c.node("S3Bucket", values{"force_destroy": true})

@@ -19,16 +19,15 @@ func TestEveryTypeHasOperationsOrIsPlanOnly(t *testing.T) {
 	}
 }
 
-const bucketSettings = " PutBucketTagging PutBucketVersioning PutPublicAccessBlock PutBucketEncryption"
-
 // tagged are the types with tags, and the requests of their operations.
 var tagged = []struct {
 	class                        string
 	inputs                       values
 	create, read, retag, destroy string
 }{
-	{"S3Bucket", nil, "HeadBucket CreateBucket" + bucketSettings, "HeadBucket GetBucketVersioning GetPublicAccessBlock GetBucketEncryption GetBucketTagging",
-		"GetBucketTagging" + bucketSettings, "DeleteBucket"},
+	{"S3Bucket", nil, "HeadBucket CreateBucket PutBucketTagging PutBucketVersioning PutPublicAccessBlock PutBucketEncryption",
+		"HeadBucket GetBucketVersioning GetPublicAccessBlock GetBucketEncryption GetBucketTagging",
+		"GetBucketTagging PutBucketTagging GetBucketVersioning GetPublicAccessBlock GetBucketEncryption", "DeleteBucket"},
 	{"SqsQueue", nil, "GetQueueUrl CreateQueue", "GetQueueUrl ListQueueTags GetQueueAttributes",
 		"GetQueueUrl ListQueueTags SetQueueAttributes UntagQueue TagQueue GetQueueAttributes", "GetQueueUrl DeleteQueue"},
 	{"SnsTopic", nil, "GetTopicAttributes CreateTopic", "GetTopicAttributes ListTagsForResource",
