@@ -29,6 +29,17 @@ func TestQueueSettings(t *testing.T) {
 	c.must(n.update(nil)) // attributes that never read back are no failure
 }
 
+func TestDeletedQueueThatStillAnswersIsCreatedAgain(t *testing.T) {
+	c := newCloud(t)
+	old := c.created("SqsQueue", nil)
+	c.must(old.delete())
+	c.script("sqs.GetQueueUrl", 1, awstest.Respond(200, `{"QueueUrl":"`+old.Prior.Outputs["url"].(string)+`"}`))
+	c.script("sqs.ListQueueTags", 2, awstest.Respond(200, `{"Tags":{"atlantide:owner":"i/team/p","atlantide:node":"`+old.Node.ID+`"}}`))
+	c.script("sqs.*QueueAttributes", 2, awstest.Respond(200, `{}`))
+	c.script("sqs.CreateQueue", 2, awstest.Fail(400, "AWS.SimpleQueueService.QueueDeletedRecently", "wait 60 seconds"))
+	c.created("SqsQueue", nil).wantLive(values{"arn": old.Prior.Outputs["arn"]})
+}
+
 func TestTopicThatAppearsWithOtherTags(t *testing.T) {
 	c := newCloud(t)
 	n := c.created("SnsTopic", nil).interrupted()

@@ -22,9 +22,9 @@ import (
 	"github.com/atlantide-org/atlantide-operator/providers/aws/internal/resource"
 )
 
-// Queue returns the type aws.SqsQueue.
+// Queue returns the type aws.SqsQueue. Requests to a deleted queue may succeed for 60 seconds.
 func Queue() resource.Type {
-	return resource.Type{Upsert: true, Bind: func(c *resource.Call) resource.Object {
+	return resource.Type{Upsert: true, Lingers: true, Bind: func(c *resource.Call) resource.Object {
 		name := c.Text("queue_name")
 		if c.Bool("fifo") {
 			name = strings.TrimSuffix(name, ".fifo") + ".fifo"

@@ -25,6 +25,9 @@ type Type struct {
 	// Untagged is set if the create request cannot carry tags, so that the write-ahead row is
 	// evidence of ownership. Such a row is written only right before the call.
 	Untagged bool
+	// Lingers is set if an Upsert object answers requests for a while after its delete. Only the
+	// create request tells it from a live one, so that is sent before a takeover as well.
+	Lingers bool
 }
 
 // Object is one object at AWS for the length of one call. Every method reports an object that
@@ -63,13 +66,24 @@ func (o operations) Create(ctx context.Context, r *model.Request) (model.Outputs
 		defer unlock()
 		switch err := object.CheckOwner(ctx); {
 		case err == nil:
-			return unwrap(object.Update(ctx))
+			return unwrap(o.takeOver(ctx, object))
 		case !Is(err, model.FaultNotFound):
 			return nil, model.NoEffectError{Err: client.Unwrap(err)}
 		}
 		call.wasAbsent = true
 	}
 	return unwrap(createOrTakeOver(ctx, object))
+}
+
+// takeOver updates the node's own object, which was found before any create request.
+func (o operations) takeOver(ctx context.Context, object Object) (model.Outputs, error) {
+	if o.Lingers {
+		if outputs, err := object.Create(ctx); err != nil && !Is(err, model.FaultAlreadyExists) {
+			return outputs, err
+		}
+		ctx = client.ExpectVisible(ctx)
+	}
+	return object.Update(ctx)
 }
 
 // createOrTakeOver takes over only the node's own object (D4), and then updates it (D5).
