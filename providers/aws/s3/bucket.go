@@ -19,6 +19,8 @@ func (s *Service) Bucket() resource.Type {
 	return resource.Type{Upsert: true, Untagged: true, Bind: func(c *resource.Call) resource.Object { return bucket{s.target(c)} }}
 }
 
+// bucket names the expected owner in a request of every operation before it changes anything: names
+// are global, and another account can take a free one and grant access to it.
 type bucket struct{ *target }
 
 func (b bucket) Create(ctx context.Context) (model.Outputs, error) {
@@ -86,7 +88,7 @@ func (b bucket) Delete(ctx context.Context) error {
 		}
 	}
 	b.service.regions.Delete(b.key())
-	_, err := b.api.DeleteBucket(ctx, &s3.DeleteBucketInput{Bucket: b.name})
+	_, err := b.api.DeleteBucket(ctx, &s3.DeleteBucketInput{Bucket: b.name, ExpectedBucketOwner: &b.Caller.ID})
 	if resource.HasCode(err, "BucketNotEmpty") {
 		return resource.Advise(err, "empty bucket '%s', or apply force_destroy=True to it first", *b.name)
 	}
@@ -138,7 +140,7 @@ func (b bucket) empty(ctx context.Context) error {
 // listVersions returns the first page of versions and delete markers that has any.
 func (b bucket) listVersions(ctx context.Context) ([]types.ObjectIdentifier, error) {
 	var objects []types.ObjectIdentifier
-	pages := s3.NewListObjectVersionsPaginator(b.api, &s3.ListObjectVersionsInput{Bucket: b.name})
+	pages := s3.NewListObjectVersionsPaginator(b.api, &s3.ListObjectVersionsInput{Bucket: b.name, ExpectedBucketOwner: &b.Caller.ID})
 	for len(objects) == 0 && pages.HasMorePages() {
 		page, err := pages.NextPage(ctx)
 		if err != nil {

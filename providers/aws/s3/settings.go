@@ -66,7 +66,7 @@ func (b bucket) converge(ctx context.Context, s setting) error {
 }
 
 func (b bucket) liveTags(ctx context.Context) (resource.Tags, error) {
-	switch out, err := b.api.GetBucketTagging(ctx, &s3.GetBucketTaggingInput{Bucket: b.name}); {
+	switch out, err := b.api.GetBucketTagging(ctx, &s3.GetBucketTaggingInput{Bucket: b.name, ExpectedBucketOwner: &b.Caller.ID}); {
 	case err == nil:
 		return tagCodec.Tags(out.TagSet), nil
 	case resource.HasCode(err, "NoSuchTagSet"):

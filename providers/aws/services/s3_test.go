@@ -39,6 +39,22 @@ func TestBucketOfAnotherRegion(t *testing.T) {
 	c.wantSent("HeadBucket GetBucketPolicy PutBucketPolicy DeleteBucketPolicy")
 }
 
+func TestBucketOfAnotherAccount(t *testing.T) {
+	c := newCloud(t)
+	n := c.created("S3Bucket", nil)
+	c.byHand("s3.PutObject", c.name+"/theirs", "precious")
+	c.script("s3.*", 0, func(ctx context.Context, r awstest.Request, next awstest.Handler) *awstest.Response {
+		if r.Header.Get("X-Amz-Expected-Bucket-Owner") == c.Account {
+			return awstest.Fail(403, "AccessDenied", "other owner")(ctx, r, next)
+		}
+		return next(ctx, r)
+	})
+	for _, err := range []error{n.readError(), n.delete(), n.update(values{"force_destroy": true}), n.delete(), n.interrupted().create()} {
+		c.wantFault(err, model.FaultAccessDenied, "other owner")
+	}
+	c.wantText(c.byHand("s3.GetObject", c.name+"/theirs", ""), "precious")
+}
+
 // D19
 func TestBucketOutputsFollowThePartition(t *testing.T) {
 	for in, want := range map[string][2]string{"us-east-1": {"aws", "com"}, "cn-north-1": {"aws-cn", "com.cn"}, "us-gov-west-1": {"aws-us-gov", "com"}} {
