@@ -162,7 +162,14 @@ func inParallel(keys []string, work func(key string) error) error {
 		if failed.Err() != nil {
 			break
 		}
-		group.Go(func() error { return work(key) })
+		group.Go(func() (err error) {
+			defer func() { // the engine recovers only on the goroutine of the call
+				if p := recover(); p != nil {
+					err = fmt.Errorf("the provider panicked: %v", p)
+				}
+			}()
+			return work(key)
+		})
 	}
 	return group.Wait()
 }

@@ -207,3 +207,12 @@ func TestFolderLeavesOtherObjectsAlone(t *testing.T) {
 	n.wantLive(nil)
 	c.wantText(c.byHand("s3.GetObject", c.name+"/theirs", ""), "precious")
 }
+
+func TestPanicInAnUploadIsAnError(t *testing.T) {
+	c := newCloud(t)
+	c.created("S3Bucket", nil)
+	n := c.node("S3Folder", nil).files(map[string]string{"a": "x"})
+	n.Progress = func(string) { panic("while reporting a retry") }
+	c.script("s3.PutObject", 1, awstest.InternalError())
+	c.wantText(fmt.Sprint(n.create()), "panicked: while reporting a retry")
+}
