@@ -93,6 +93,6 @@ func checkAccount(row *state.Row, alias string, account model.Account) error {
 		row.ID, row.Account, credentials, account.ID, row.Account)}
 	e := model.Errorf(model.ProviderError, fault.Kind.Class(), "%w", fault)
 	e.NodeID, e.ResourceType, e.Fault = row.ID, row.Type, fault
-	e.Hint = "if that account is gone, forget the resource with `atlantide state rm`"
+	e.Hint = "if that account is gone, forget the resource with `atlantide state rm`; a Stack can only forget all of its resources, by a deletion with the policy Orphan"
 	return e
 }

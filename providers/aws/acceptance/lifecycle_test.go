@@ -6,7 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/apply"
+	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/providers/aws"
 )
 
@@ -87,6 +89,25 @@ func TestWhatIsGoneIsMissingAndCanBeDestroyed(t *testing.T) {
 		}
 		o.restart(unaware)
 		o.destroy()
+	})
+}
+
+func TestTheAdviceForAnUpdateOfWhatIsGoneWorks(t *testing.T) {
+	forEachResource(t, tagged, func(t *testing.T, r resource) {
+		o := newObject(t, r)
+		o.apply(o.config(r.first))
+		o.byHand(r.remove...)
+		if _, err := o.tryApply(o.config(r.second), plan.OnFailureRollback); err == nil || !strings.Contains(err.Error(), "refresh --write --prune") {
+			t.Errorf("want the advice to prune, got %v", err)
+		}
+		_, err := o.engine.Refresh(t.Context(), engine.RefreshRequest{
+			Place: o.place, Owner: o.owner, Access: o.access, Snapshot: o.state(), Write: true, Prune: true,
+		})
+		o.must(err)
+		// Settings are not compared: the emulator gives a new log group the tags of the deleted one.
+		if report := o.apply(o.config(r.second)); len(report.Created) == 0 || !o.exists() {
+			t.Errorf("it was not created again: %+v", report)
+		}
 	})
 }
 

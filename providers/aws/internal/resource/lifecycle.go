@@ -131,7 +131,7 @@ func (o operations) Update(ctx context.Context, r *model.Request) (model.Outputs
 	}
 	outputs, err := o.Bind(call).Update(ctx)
 	if Is(err, model.FaultNotFound) {
-		err = Advise(err, "%s not found: if it was deleted by hand, replace the node to create it again", call.name())
+		err = Advise(err, "%s not found: if it was deleted by hand, run `atlantide refresh --write --prune` (for a Stack, with --stack) and apply again", call.name())
 	}
 	return unwrap(outputs, err)
 }
