@@ -3,6 +3,7 @@ package aws
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -37,9 +38,14 @@ var limits = []struct {
 	{"", "statements", checkStatements},
 	{"aws.CloudWatchLogGroup", "log_group_name", name(1, 512, "_-./#")},
 	{"aws.CloudWatchLogGroup", "retention_days", checkRetention},
+	{"aws.CloudWatchLogGroup", "tags", checkTagCharacters},
 	{"aws.DynamoDbTable", "table_name", name(3, 255, "_-.")},
+	{"aws.DynamoDbTable", "tags", checkTagCharacters},
 	{"aws.IamPolicy", "policy_name", name(1, 128, "_+=,.@-")},
 	{"aws.IamRole", "role_name", name(1, 64, "_+=,.@-")},
+	{"aws.IamRole", "description", checkRoleDescription},
+	{"aws.IamRole", "tags", checkTagCharacters},
+	{"aws.S3Bucket", "tags", checkTagCharacters},
 	{"aws.S3Bucket", "encryption", oneOf("AES256", "aws:kms", "aws:kms:dsse")},
 	{"aws.S3Bucket", "kms_key_id", checkBucketKey},
 	{"aws.SnsSubscription", "protocol", oneOf("sqs", "lambda", "http", "https", "email", "email-json", "sms", "application")},
@@ -131,6 +137,29 @@ func checkTags(value any, _ map[string]any) string {
 		case key == "" || utf8.RuneCountInString(key) > maxTagKey || utf8.RuneCountInString(text) > MaxTagValue:
 			return fmt.Sprintf("must have keys of 1 to %d characters and values of at most %d; see %.128q", maxTagKey, MaxTagValue, key)
 		}
+	}
+	return ""
+}
+
+var tagCharacters = regexp.MustCompile(`^[\pL\pZ\pN_.:/=+@-]*$`)
+
+// checkTagCharacters is for the services that restrict them; EC2, for one, does not.
+func checkTagCharacters(value any, _ map[string]any) string {
+	tags, _ := value.(map[string]any)
+	for _, key := range slices.Sorted(maps.Keys(tags)) {
+		text, _ := tags[key].(string)
+		if marker := strings.HasPrefix(key, "$"); !marker && !tagCharacters.MatchString(key+text) {
+			return fmt.Sprintf("must consist of letters, digits, spaces and characters of '_.:/=+-@'; see %.128q", key)
+		}
+	}
+	return ""
+}
+
+var roleDescription = regexp.MustCompile(`^[\t\n\r -~\xA1-\xFF]*$`)
+
+func checkRoleDescription(value any, _ map[string]any) string {
+	if text, _ := value.(string); utf8.RuneCountInString(text) > 1000 || !roleDescription.MatchString(text) {
+		return "must be at most 1000 characters of Latin-1, which has no typographic dashes or quotes"
 	}
 	return ""
 }
