@@ -52,6 +52,9 @@ func (e *Engine) Remember(ctx context.Context, partition string, store state.Mar
 	if err != nil || mark == "" {
 		return err
 	}
+	if _, marked, err := store.Marked(ctx, partition, mark); err != nil || marked {
+		return err
+	}
 	return store.Mark(ctx, partition, p.Snapshot.Serial, mark)
 }
 

@@ -59,6 +59,9 @@ func Covers(current, record *state.PlanRecord) bool {
 		return false
 	}
 	was, now := version.Of(current), version.Of(record)
+	if record.Status == state.PlanNoChanges {
+		was.Revision = now.Revision // most commits of a repository leave a Stack's compiled config as it is
+	}
 	if record.Status == state.PlanNoChanges && current.Status == state.PlanApplied {
 		was.Serial = now.Serial // the run moved it
 		return was.Change(now) == ""

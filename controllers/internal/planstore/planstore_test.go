@@ -71,6 +71,9 @@ func TestCovers(t *testing.T) {
 		r.Status, r.ChangesetDigest = state.PlanApplied, "sha256:before"
 		return r
 	}
+	revised := func(r *state.PlanRecord) *state.PlanRecord { r.Head.Revision = "next"; return r }
+	recompiled := revised(stored())
+	recompiled.Head.ArtifactDigest = "sha256:next"
 	moved := stored()
 	moved.Head.Generation++
 	grown := stored()
@@ -89,6 +92,10 @@ func TestCovers(t *testing.T) {
 		{"the inputs moved", stored(), inputs, false},
 		{"nothing to do, recorded as such", nothing(stored()), nothing(stored()), true},
 		{"nothing to do since this head was applied", applied(stored()), nothing(stored()), true},
+		{"a revision that compiles to what was applied", applied(stored()), nothing(revised(stored())), true},
+		{"a revision that compiles to the same empty plan", nothing(stored()), nothing(revised(stored())), true},
+		{"a revision that compiles to something else", applied(stored()), nothing(recompiled), false},
+		{"a plan that may run names its own revision", stored(), revised(stored()), false},
 		{"nothing to do, but a plan waits", stored(), nothing(stored()), false},
 		{"applied once, and something to do again", applied(stored()), stored(), false},
 	}
