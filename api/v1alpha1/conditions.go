@@ -33,7 +33,8 @@ const (
 	ReasonFuelExhausted = "FuelExhausted"
 	// ReasonInputInvalid: the source or the inputs are not usable as they stand.
 	ReasonInputInvalid = "InputInvalid"
-	// ReasonInputUnavailable: an object that the source names does not exist.
+	// ReasonInputUnavailable: an object that the source names does not exist, or its content
+	// cannot be fetched.
 	ReasonInputUnavailable = "InputUnavailable"
 	// ReasonApplyFailed: a run failed and was rolled back.
 	ReasonApplyFailed = "ApplyFailed"

@@ -218,7 +218,7 @@ type SecretKeyRef struct {
 }
 
 // StackSource is the location of the configuration. Exactly one field must be set.
-// +kubebuilder:validation:XValidation:rule="has(self.inline) != has(self.configMapRef)",message="spec.source must have exactly one of inline and configMapRef"
+// +kubebuilder:validation:XValidation:rule="[has(self.inline), has(self.configMapRef), has(self.sourceRef)].exists_one(given, given)",message="spec.source must have exactly one of inline, configMapRef and sourceRef"
 type StackSource struct {
 	// Inline holds the configuration in the Stack itself.
 	// +optional
@@ -227,6 +227,10 @@ type StackSource struct {
 	// ConfigMapRef takes the configuration from a ConfigMap of the Stack's namespace.
 	// +optional
 	ConfigMapRef *ConfigMapSource `json:"configMapRef,omitempty"`
+
+	// SourceRef takes the configuration from a Flux source.
+	// +optional
+	SourceRef *FluxSource `json:"sourceRef,omitempty"`
 }
 
 // InlineSource is a folder of files as text.

@@ -111,7 +111,8 @@ type StackArtifact struct {
 	IRDigest string `json:"irDigest"`
 	// Short is the first 12 hex digits of IRDigest.
 	Short string `json:"short"`
-	// Revision is the digest of the source's files and entrypoint.
+	// Revision is the revision that a Flux source reports, or else the digest of the source's
+	// files and entrypoint.
 	Revision string `json:"revision"`
 }
 

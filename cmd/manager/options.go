@@ -30,6 +30,9 @@ const maxMemory = 4 << 30
 // minMemoryTotal is the lower limit of --memory-total: enough for a few ordinary Stacks.
 const minMemoryTotal = 128 << 20
 
+// defaultFluxServers are the addresses that a standard installation of Flux publishes.
+const defaultFluxServers = "http://source-controller.flux-system.svc.cluster.local.,http://source-watcher.flux-system.svc.cluster.local."
+
 // errVersion is returned by parse for --version, which needs no other flag.
 var errVersion = errors.New("version requested")
 
@@ -44,6 +47,7 @@ type options struct {
 	localQuota     local.Quota
 	sealingKey     string
 	aws            stack.AWSLimits
+	flux           stack.FluxOptions
 
 	orphanRetention time.Duration
 	runRetention    time.Duration
@@ -78,6 +82,8 @@ func parse(args []string, output io.Writer) (*options, error) {
 	f.BoolVar(&o.aws.OperatorAssumesRoles, "aws-operator-assumes-roles", false, "let every Stack name a role that the operator's own AWS identity assumes, with the external id atlantide:NAMESPACE; every role that trusts the operator must check that id")
 	f.Func("aws-operator-identity-namespaces", "comma-separated `namespaces` whose Stacks may use the operator's own AWS identity with all its rights", commaList(&o.aws.OperatorNamespaces))
 	f.Func("aws-allowed-endpoints", "comma-separated `URLs` that Stacks may name as their AWS endpoint; these receive tokens and signed requests", commaList(&o.aws.Endpoints))
+	f.Func("flux-artifact-servers", "comma-separated base `URLs` from which the archives of Flux sources may be downloaded, spelled as in status.artifact.url (default "+defaultFluxServers+")", commaList(&o.flux.Servers))
+	f.BoolVar(&o.flux.CrossNamespace, "allow-cross-namespace", false, "let every Stack read the sources of every namespace")
 	f.StringVar(&o.localDataRoot, "local-data-root", "", "`folder` below which local.File resources of Stacks are written; without it they are refused")
 	f.Int64Var(&o.localQuota.NamespaceBytes, "local-namespace-bytes", local.DefaultNamespaceBytes, "`bytes` that the local files of one namespace may take, those of deleted Stacks included; a file takes whole blocks of 4 KiB, a folder one")
 	f.IntVar(&o.localQuota.NamespaceFiles, "local-namespace-files", local.DefaultNamespaceFiles, "`number` of local files and folders that one namespace may have, those of deleted Stacks included")
@@ -107,6 +113,9 @@ func parse(args []string, output io.Writer) (*options, error) {
 	}
 	if o.stateDSN == "" {
 		o.stateDSN = os.Getenv(envDSN)
+	}
+	if len(o.flux.Servers) == 0 {
+		o.flux.Servers = strings.Split(defaultFluxServers, ",")
 	}
 	if f.NArg() > 0 {
 		return nil, fmt.Errorf("unexpected argument %q", f.Arg(0))
@@ -146,6 +155,8 @@ func (o *options) check() error {
 		return fmt.Errorf("--aws-operator-identity-namespaces must list names of namespaces, without wildcards")
 	case slices.ContainsFunc(o.aws.Endpoints, invalidEndpoint):
 		return fmt.Errorf("--aws-allowed-endpoints must list http or https URLs without user, query or wildcards")
+	case slices.ContainsFunc(o.flux.Servers, invalidEndpoint):
+		return fmt.Errorf("--flux-artifact-servers must list http or https URLs without user, query or wildcards")
 	case o.runRetention < 0:
 		return fmt.Errorf("--run-retention must not be negative")
 	case o.orphanRetention != 0 && o.orphanRetention < time.Hour:

@@ -115,7 +115,7 @@ func addStacks(mgr manager.Manager, config *rest.Config, o *options, installatio
 			REST: config, Namespace: o.leaseNamespace, Identity: identity(),
 			TTL: o.leaseTTL, Renew: o.leaseRenew, Grace: o.leaseGrace,
 		},
-		SealingKey: o.sealingKey, AWS: o.aws,
+		SealingKey: o.sealingKey, AWS: o.aws, Flux: o.flux,
 		Folders: files.Folders(), Retention: o.orphanRetention, RunRetention: o.runRetention,
 		RunSlots: o.runSlots,
 		Controller: controller.Options{

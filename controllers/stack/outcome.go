@@ -212,7 +212,7 @@ func reasonOf(err error, at stage) (reason string, kind model.Kind) {
 	if errors.Is(err, errElsewhere) {
 		return v1alpha1.ReasonStateElsewhere, kind
 	}
-	if errors.Is(err, source.ErrMissing) {
+	if errors.Is(err, source.ErrMissing) || errors.Is(err, source.ErrUnavailable) {
 		return v1alpha1.ReasonInputUnavailable, kind
 	}
 	if _, ok := errors.AsType[source.InvalidError](err); ok || errors.Is(err, credentials.ErrEndpoint) {

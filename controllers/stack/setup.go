@@ -15,6 +15,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/lease"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/planview"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/secrets"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
@@ -35,6 +36,7 @@ type Config struct {
 	// state is sealed with; "" takes the default.
 	SealingKey string
 	AWS        AWSLimits
+	Flux       FluxOptions
 	// Folders holds the local files of partitions; nil if there are none.
 	Folders Folders
 	// Retention is the age at which orphans are purged; 0 = never.
@@ -49,6 +51,9 @@ type Config struct {
 	Jitter     func(time.Duration) time.Duration
 	Controller controller.Options
 }
+
+// FluxOptions limits which Flux sources Stacks may use.
+type FluxOptions = source.FluxOptions
 
 // DefaultSealingKey is the name of the Secret with the keys that state is sealed with.
 const DefaultSealingKey = secrets.DefaultSealingKey
@@ -94,6 +99,7 @@ func Setup(mgr ctrl.Manager, c Config) (*Reconciler, error) {
 	r := New(Reconciler{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Events: mgr.GetEventRecorder(reporter),
 		Installation: c.Installation, Engine: c.Engine, Store: c.State, Leases: leases, LeaseTTL: cmp.Or(c.Locks.TTL, lease.DefaultTTL),
+		Sources: source.Resolver{Flux: source.NewFlux(mgr.GetCache(), mgr.GetAPIReader(), c.Flux)},
 		Views:   &planview.Publisher{Client: mgr.GetClient(), Live: mgr.GetAPIReader()},
 		Secrets: sessions, Credentials: credentials.Broker{Cluster: sessions, Limits: c.AWS}, RunSlots: c.RunSlots, Clock: c.Clock,
 		Folders: c.Folders, Retention: c.Retention, RunRetention: c.RunRetention,

@@ -53,6 +53,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options controller.Optio
 		Named(controllerName).
 		WithOptions(options).
 		WatchesRawSource(r.runner).
+		WatchesRawSource(r.Sources.Flux.Events(r.stacksOf)).
 		Watches(&v1alpha1.Stack{}, r.stackEvents()).
 		WatchesMetadata(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(r.Views.WaitingOn))
 	for _, kind := range source.WatchedKinds() {

@@ -535,10 +535,65 @@ spec:
                         it in spec.source.configMapRef
                       rule: self.files.map(name, size(bytes(self.files[name]))).sum()
                         <= 65536
+                  sourceRef:
+                    description: SourceRef takes the configuration from a Flux source.
+                    properties:
+                      apiVersion:
+                        description: APIVersion of the object. Absent means source.toolkit.fluxcd.io/v1.
+                        enum:
+                        - source.toolkit.fluxcd.io/v1
+                        type: string
+                      entrypoint:
+                        description: Entrypoint is the file that is evaluated, relative
+                          to Path.
+                        maxLength: 1024
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: entrypoint must be relative and must not contain
+                            '..'
+                          rule: '!self.startsWith(''/'') && !(''/'' + self + ''/'').contains(''/../'')'
+                      kind:
+                        description: Kind of the object.
+                        enum:
+                        - GitRepository
+                        - OCIRepository
+                        - Bucket
+                        - ExternalArtifact
+                        type: string
+                      name:
+                        description: Name of the object.
+                        maxLength: 253
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                      namespace:
+                        description: |-
+                          Namespace of the object. Absent means that of the referring object; any other is
+                          refused unless the operator runs with --allow-cross-namespace.
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      path:
+                        description: |-
+                          Path is the folder of the source that is the project's root: components, atlantide.lock
+                          and the files that resources read are found in it, and nothing outside it is visible.
+                          Absent means the top folder.
+                        maxLength: 1024
+                        type: string
+                        x-kubernetes-validations:
+                        - message: path must be relative and must not contain '..'
+                          rule: '!self.startsWith(''/'') && !(''/'' + self + ''/'').contains(''/../'')'
+                    required:
+                    - entrypoint
+                    - kind
+                    - name
+                    type: object
                 type: object
                 x-kubernetes-validations:
-                - message: spec.source must have exactly one of inline and configMapRef
-                  rule: has(self.inline) != has(self.configMapRef)
+                - message: spec.source must have exactly one of inline, configMapRef
+                    and sourceRef
+                  rule: '[has(self.inline), has(self.configMapRef), has(self.sourceRef)].exists_one(given,
+                    given)'
               suspend:
                 description: |-
                   Suspend stops new work; a run in progress ends at its next checkpoint. Deletion proceeds under
@@ -571,8 +626,9 @@ spec:
                       and 64 hex digits.
                     type: string
                   revision:
-                    description: Revision is the digest of the source's files and
-                      entrypoint.
+                    description: |-
+                      Revision is the revision that a Flux source reports, or else the digest of the source's
+                      files and entrypoint.
                     type: string
                   short:
                     description: Short is the first 12 hex digits of IRDigest.

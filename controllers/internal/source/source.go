@@ -44,7 +44,9 @@ type Source interface {
 }
 
 // Resolver holds what the sources of one controller share.
-type Resolver struct{}
+type Resolver struct {
+	Flux *Flux
+}
 
 // Of returns the source that an object of a namespace declares, or an InvalidError.
 func (r Resolver) Of(namespace string, declared v1alpha1.StackSource) (Source, error) {
@@ -55,13 +57,20 @@ func (r Resolver) Of(namespace string, declared v1alpha1.StackSource) (Source, e
 	if ref := declared.ConfigMapRef; ref != nil {
 		named = append(named, configMapSource{types.NamespacedName{Namespace: namespace, Name: ref.Name}, ref.Entrypoint})
 	}
+	if ref := declared.SourceRef; ref != nil {
+		from, err := r.Flux.source(namespace, ref)
+		if err != nil {
+			return nil, err
+		}
+		named = append(named, from)
+	}
 	if len(named) != 1 {
-		return nil, invalid("spec.source must have exactly one of inline and configMapRef")
+		return nil, invalid("spec.source must have exactly one of inline, configMapRef and sourceRef")
 	}
 	return named[0], nil
 }
 
-// WatchedKinds lists the kinds of object that Watch can name.
+// WatchedKinds lists the kinds of object that Watch can name, except those of Flux.Events.
 func WatchedKinds() []schema.GroupVersionKind { return []schema.GroupVersionKind{configMapKind()} }
 
 // Object is an object of the cluster that a source reads.
@@ -141,6 +150,9 @@ func digest(files map[string]string, entrypoint string) string {
 // transient, because objects that are applied together arrive in any order.
 var ErrMissing = errors.New("does not exist")
 
+// ErrUnavailable is in the chain of the error about a source that exists but cannot be read just now.
+var ErrUnavailable = errors.New("is unavailable")
+
 // InvalidError marks what the user has to change in the Stack's source or inputs, as
 // opposed to in the configuration itself.
 type InvalidError struct{ cause *model.Error }
@@ -150,4 +162,8 @@ func (e InvalidError) Unwrap() error { return e.cause }
 
 func invalid(format string, args ...any) error {
 	return InvalidError{model.Errorf(model.AtlantideError, model.ClassUser, format, args...)}
+}
+
+func transient(format string, args ...any) error {
+	return model.Errorf(model.AtlantideError, model.ClassTransient, format, args...)
 }
