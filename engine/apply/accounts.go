@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
+	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/resolve"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -24,11 +25,40 @@ func chooseAccount(accounts map[string]model.Account, row *state.Row, request *m
 	region, _ := request.Inputs[model.RegionField].(string)
 	account, ok := accounts[alias]
 	if !ok {
-		return model.Errorf(model.ProviderError, model.ClassUser,
-			"%s needs the account alias '%.80s'; declare it in the settings of provider '%s'", row.ID, alias, row.Provider)
+		return undeclaredAlias(row.ID, row.Provider, alias)
 	}
 	request.Alias, request.Account, request.Region = alias, account.ID, cmp.Or(region, row.Region, account.Region)
 	return checkAccount(row, alias, account)
+}
+
+func undeclaredAlias(nodeID, provider, alias string) *model.Error {
+	return model.Errorf(model.ProviderError, model.ClassUser,
+		"%s needs the account alias '%.80s'; declare it in the settings of provider '%s': under [%[3]s.aliases] in atlantide.toml, or in spec.providers of a Stack",
+		nodeID, alias, provider)
+}
+
+// checkAliases refuses a change from or to an undeclared alias. An alias that is a reference is
+// left for the call that needs it to report.
+func checkAliases(accounts map[string]model.Account, schema *model.ResourceType, c *plan.Change) error {
+	if accounts == nil {
+		return nil
+	}
+	var aliases []any
+	if c.Desired != nil {
+		aliases = append(aliases, c.Desired.Properties[model.AliasField])
+	}
+	if c.Prior != nil && schema.Kind != model.KindData { // a data source has nothing in its old account
+		aliases = append(aliases, c.Prior.Properties[model.AliasField])
+	}
+	for _, value := range aliases {
+		alias, literal := value.(string)
+		if _, declared := accounts[alias]; literal && !declared {
+			e := undeclaredAlias(c.NodeID, schema.Provider, alias)
+			e.NodeID, e.Op, e.ResourceType = c.NodeID, string(c.Action), schema.Name
+			return e
+		}
+	}
+	return nil
 }
 
 // recordAccount notes on a new row where its object lives. prior is the node's present row, or

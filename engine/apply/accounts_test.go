@@ -76,6 +76,26 @@ func TestAnotherAccountIsRefused(t *testing.T) {
 	}
 }
 
+func TestUndeclaredAliasIsRefusedBeforeAnyChange(t *testing.T) {
+	for reason, properties := range map[string]func(*plan.Change) map[string]any{
+		"in the config": func(c *plan.Change) map[string]any { return c.Desired.Properties },
+		"in the state":  func(c *plan.Change) map[string]any { return c.Prior.Properties },
+	} {
+		t.Run(reason, func(t *testing.T) {
+			far := thing("far", "k", ref("a", "sum"))
+			b := newBench(t)
+			b.signIn("111", "north")
+			b.mustApply([]ir.Node{thing("a", "k", "1"), far})
+			b.world.calls = nil
+			p := b.plan(compiled(b, []ir.Node{thing("a", "k", "2"), far}))
+			properties(&p.Changes[1])[model.AliasField] = "audit" // the test type has no such field
+			_, err := b.run(b.ctx, p)
+			wantError(t, err, model.ProviderError, "far needs the account alias 'audit'")
+			b.wantCalls()
+		})
+	}
+}
+
 func TestNodeKeepsItsDefaultRegion(t *testing.T) {
 	b := newBench(t)
 	b.signIn("111", "north")

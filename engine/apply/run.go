@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -183,7 +184,7 @@ func (x *execution) openProviders() error {
 		}
 		session, err := x.sessions.get(x.control.stopped, schema.Provider)
 		if err == nil {
-			err = x.checkInputs(session, schema, c)
+			err = cmp.Or(checkAliases(session.Accounts, schema, c), x.checkInputs(session, schema, c))
 		}
 		if err != nil && x.control.stopped.Err() == nil {
 			return err
