@@ -50,6 +50,22 @@ func TestTopicThatAppearsWithOtherTags(t *testing.T) {
 	n.wantLive(values{"tags": values{"k": "v"}})
 }
 
+func TestSubscriptionOutlivesItsQueue(t *testing.T) {
+	c := newCloud(t)
+	topic, queue := c.created("SnsTopic", nil), c.created("SqsQueue", nil)
+	n := c.created("SnsSubscription", values{"topic_arn": topic.Prior.Outputs["arn"], "protocol": "sqs", "endpoint": queue.Prior.Outputs["arn"]})
+	id := n.Prior.Outputs["subscription_arn"]
+	delete(n.Inputs, "endpoint") // the row of the queue was pruned
+
+	delete(n.Prior.Outputs, "subscription_arn")
+	c.wantFault(n.delete(), model.FaultValidation, "endpoint is not known")
+
+	n.Prior.Outputs["subscription_arn"] = id
+	n.wantLive(values{"subscription_arn": id})
+	c.must(n.delete())
+	n.wantLive(nil)
+}
+
 func TestSubscription(t *testing.T) {
 	c := newCloud(t)
 	topic := c.created("SnsTopic", nil)

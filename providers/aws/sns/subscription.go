@@ -15,9 +15,14 @@ import (
 
 // Subscription returns the type aws.SnsSubscription.
 func Subscription() resource.Type {
-	return resource.Type{Upsert: true, Untagged: true, Bind: func(c *resource.Call) resource.Object {
+	return resource.Type{Upsert: true, Untagged: true, FoundWithout: foundByARN, Bind: func(c *resource.Call) resource.Object {
 		return &subscription{Call: c, api: sns.NewFromConfig(c.Config("sns")), topic: c.Text("topic_arn"), protocol: c.Text("protocol"), endpoint: c.Text("endpoint")}
 	}}
+}
+
+// foundByARN lets the recorded ARN stand in for the endpoint, because a subscription outlives its queue.
+func foundByARN(c *resource.Call, field string) bool {
+	return field == "endpoint" && c.Recorded("subscription_arn") != nil
 }
 
 type subscription struct {

@@ -28,6 +28,9 @@ type Type struct {
 	// Lingers is set if an Upsert object answers requests for a while after its delete. Only the
 	// create request tells it from a live one, so that is sent before a takeover as well.
 	Lingers bool
+	// FoundWithout, if set, reports whether the object can be found although this identity field is
+	// no longer known.
+	FoundWithout func(c *Call, field string) bool
 }
 
 // Object is one object at AWS for the length of one call. Every method reports an object that
@@ -53,7 +56,7 @@ type operations struct {
 }
 
 func (o operations) Create(ctx context.Context, r *model.Request) (model.Outputs, error) {
-	call, err := o.session.call(o.schema, r)
+	call, err := o.call(r)
 	if err := cmp.Or(err, provider.CheckLimits(r)); err != nil {
 		return nil, model.NoEffectError{Err: err}
 	}
@@ -107,7 +110,7 @@ func createOrTakeOver(ctx context.Context, object Object) (model.Outputs, error)
 }
 
 func (o operations) Read(ctx context.Context, r *model.Request) (model.Observed, bool, error) {
-	call, err := o.session.call(o.schema, r)
+	call, err := o.call(r)
 	if err != nil {
 		return nil, false, err
 	}
@@ -125,7 +128,7 @@ func (o operations) Read(ctx context.Context, r *model.Request) (model.Observed,
 }
 
 func (o operations) Update(ctx context.Context, r *model.Request) (model.Outputs, error) {
-	call, err := o.session.call(o.schema, r)
+	call, err := o.call(r)
 	if err := cmp.Or(err, provider.CheckLimits(r)); err != nil {
 		return nil, err
 	}
@@ -137,7 +140,7 @@ func (o operations) Update(ctx context.Context, r *model.Request) (model.Outputs
 }
 
 func (o operations) Delete(ctx context.Context, r *model.Request) error {
-	call, err := o.session.call(o.schema, r)
+	call, err := o.call(r)
 	if err != nil {
 		return err
 	}

@@ -19,18 +19,19 @@ func (s *Session) Operations(schema *model.ResourceType, t Type) model.Operation
 	return operations{Type: t, schema: schema, session: s}
 }
 
-func (s *Session) call(schema *model.ResourceType, r *model.Request) (*Call, error) {
-	account := s.Accounts[r.Alias]
+func (o operations) call(r *model.Request) (*Call, error) {
+	account := o.session.Accounts[r.Alias]
 	if account == nil {
 		return nil, Faultf(model.FaultValidation, "the account alias %.80q is not declared in the settings of the provider", r.Alias)
 	}
+	call := &Call{Request: r, Caller: account, schema: o.schema}
 	// An input is absent if what it refers to is gone. Its zero value would name another object.
-	for _, field := range schema.IdentityFields() {
-		if _, known := r.Inputs[field]; !known {
+	for _, field := range o.schema.IdentityFields() {
+		if _, known := r.Inputs[field]; !known && (o.FoundWithout == nil || !o.FoundWithout(call, field)) {
 			return nil, Faultf(model.FaultValidation, "the %s is not known any more, so the object cannot be found; restore what it refers to, or take the node off the state", field)
 		}
 	}
-	return &Call{Request: r, Caller: account, schema: schema}, r.Guard.Check()
+	return call, r.Guard.Check()
 }
 
 // Locks serializes the creates of one object within a process. Without it, two Stacks that
