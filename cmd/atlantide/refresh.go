@@ -108,10 +108,24 @@ func (c *refreshCommand) refreshIn(ctx context.Context, w *workspace) error {
 	} else if _, err = fmt.Fprint(c.Out, r.Text(c.Out, failed)); err == nil {
 		err = failed
 	}
+	if step := c.nextStep(drift); err == nil && !c.format.json && step != "" {
+		c.Err.Note(step)
+	}
 	if err == nil && c.detailed && drift.Drift {
 		return silentError(exitPending)
 	}
 	return err
+}
+
+// nextStep says what is left to do before a plan acts on the findings, or returns "".
+func (c *refreshCommand) nextStep(drift *apply.Drift) string {
+	switch {
+	case !c.prune && slices.ContainsFunc(drift.Nodes, func(n apply.NodeDrift) bool { return n.Kind == apply.Missing }):
+		return "to have the next apply create what is missing, refresh with --write --prune"
+	case !c.write && drift.Drift:
+		return "a plan sees only what is recorded; to record these findings, refresh with --write"
+	}
+	return ""
 }
 
 // read reads the resources. If some reads fail, it returns the other results together with the error.
