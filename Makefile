@@ -73,7 +73,7 @@ bench: moto ## Run every benchmark for BENCHTIME (1s).
 	@go test -run '^$$' -bench . -benchmem -benchtime $(BENCHTIME) ./...
 
 .PHONY: test-long
-test-long: test ## After test: more properties, the race detector, every fuzz target for LONGFUZZTIME (5m).
+test-long: test flux ## After test: more properties, real Flux, the race detector, every fuzz target for LONGFUZZTIME (5m).
 	@KUBEBUILDER_ASSETS='$(ASSETS)' hack/tools/long.sh $(LONGFUZZTIME)
 
 ##@ Make
@@ -103,8 +103,15 @@ $(DEVCLUSTER)/.built: $(wildcard hack/devcluster/*)
 	@$(PROGRESS) "building the control plane (about ten minutes the first time)" hack/devcluster/build.sh $(DEVCLUSTER)
 	@touch $@
 
+.PHONY: flux
+flux: .cache/flux/source-controller ## Build Flux's source-controller, for long tests and a demo; cached.
+
+.cache/flux/source-controller: $(wildcard hack/flux/*)
+	@$(PROGRESS) "building Flux's source-controller (about ten minutes the first time)" hack/flux/build.sh $(@D)
+	@touch $@
+
 .PHONY: clean
-clean: ## Remove what was built; the control plane and moto in .cache stay.
+clean: ## Remove what was built; the control plane, Flux and moto in .cache stay.
 	@rm -rf $(BIN)
 
 $(BIN)/controller-gen $(BIN)/golangci-lint: $(BIN)/%: hack/tools/versions.txt hack/tools/install.sh

@@ -22,8 +22,8 @@ type SourceController struct {
 	process *process
 }
 
-// StartSourceController installs Flux's CRDs and starts the program that `make flux` built.
-func (c *ControlPlane) StartSourceController(ctx context.Context) (*SourceController, error) {
+// StartSourceController installs Flux's CRDs and starts the program that `make flux` built, for one namespace.
+func (c *ControlPlane) StartSourceController(ctx context.Context, namespace string) (*SourceController, error) {
 	root, err := RepositoryRoot()
 	if err != nil {
 		return nil, err
@@ -45,9 +45,9 @@ func (c *ControlPlane) StartSourceController(ctx context.Context) (*SourceContro
 	}
 	defer log.Close()
 	address := "127.0.0.1:" + strconv.Itoa(port)
-	cmd := exec.Command(filepath.Join(root, ".cache", "flux", "source-controller"),
+	cmd := exec.Command(filepath.Join(root, ".cache", "flux", "source-controller"), "--watch-all-namespaces=false",
 		"--storage-path="+storage, "--storage-addr="+address, "--storage-adv-addr="+address, "--metrics-addr=0", "--health-addr=0")
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), "KUBECONFIG="+c.KubeconfigFile), log, log
+	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), "KUBECONFIG="+c.KubeconfigFile, "RUNTIME_NAMESPACE="+namespace), log, log
 	s := &SourceController{URL: "http://" + address}
 	if s.process, err = startProcess(cmd, syscall.SIGKILL); err != nil {
 		return nil, fmt.Errorf("start source-controller, which `make flux` builds: %w", err)
