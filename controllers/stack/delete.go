@@ -112,7 +112,7 @@ func (r *Reconciler) destroy(ctx context.Context, sc *scope, current *state.Plan
 	if !v.mayRun() {
 		return r.wait(ctx, sc, pl, record, v)
 	}
-	if v != verdictApproved && staysCancelled(&sc.was, sc.stack.Generation, sc.found) {
+	if v != verdictApproved && staysCancelled(&sc.was, sc.stack, sc.found) {
 		return stillCancelled(&sc.was)
 	}
 	if err := r.publishViewBeforeRun(ctx, sc, pl, record, v); err != nil {

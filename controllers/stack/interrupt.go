@@ -148,10 +148,19 @@ func (r *Reconciler) finishCancellation(ctx context.Context, sc *scope) outcome 
 
 // staysCancelled reports whether a run was cancelled and nothing has asked for another since.
 // Deleting a Stack does ask: it increments the generation.
-func staysCancelled(was *v1alpha1.StackStatus, generation int64, f findings) bool {
+func staysCancelled(was *v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings) bool {
 	requested := f.request != "" && f.request != was.LastHandledReconcileAt
-	edited := was.ObservedGeneration != generation || f.artifact != nil && !ptr.Equal(f.artifact, was.Artifact)
+	edited := was.ObservedGeneration != stack.Generation || f.artifact != nil && sourceEdited(stack, was.Artifact, f.artifact)
 	return (was.Cancelled || showsCancelled(was)) && !requested && !edited && !f.scheduled
+}
+
+// sourceEdited reports whether somebody changed the Stack's source. A new Flux revision alone does
+// not count, because it may be an unrelated commit.
+func sourceEdited(stack *v1alpha1.Stack, was, now *v1alpha1.StackArtifact) bool {
+	if was != nil && stack.Spec.Source.SourceRef != nil {
+		return was.IRDigest != now.IRDigest
+	}
+	return !ptr.Equal(was, now)
 }
 
 // showsCancelled reports whether the conditions say that a run was cancelled. Any later failure

@@ -60,3 +60,13 @@ func TestWhatEndsACancellation(t *testing.T) {
 		}
 	}
 }
+
+func TestUnrelatedCommitKeepsACancellation(t *testing.T) {
+	was := v1alpha1.StackStatus{Cancelled: true, Artifact: &v1alpha1.StackArtifact{Revision: "a", IRDigest: digestA}}
+	stack := &v1alpha1.Stack{Spec: v1alpha1.StackSpec{Source: v1alpha1.StackSource{SourceRef: &v1alpha1.FluxSource{}}}}
+	for digest, stays := range map[string]bool{digestA: true, digestB: false} {
+		if got := staysCancelled(&was, stack, findings{artifact: &v1alpha1.StackArtifact{Revision: "b", IRDigest: digest}}); got != stays {
+			t.Errorf("a commit that compiles to %s: cancelled = %v", digest, got)
+		}
+	}
+}

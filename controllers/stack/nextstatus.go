@@ -53,7 +53,7 @@ type handledApproval struct {
 // that it can be applied again to a newer status after a conflict.
 func nextStatus(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o outcome, now time.Time) v1alpha1.StackStatus {
 	next := *was.DeepCopy()
-	next.Cancelled = o.reason == v1alpha1.ReasonCancelled || o.ready != metav1.ConditionTrue && staysCancelled(&was, stack.Generation, f)
+	next.Cancelled = o.reason == v1alpha1.ReasonCancelled || o.ready != metav1.ConditionTrue && staysCancelled(&was, stack, f)
 	if f.request != "" {
 		next.LastHandledReconcileAt = f.request
 	}

@@ -267,7 +267,7 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 		return r.wait(ctx, sc, pl, record, v)
 	}
 	// Cancelled work does not restart by itself.
-	if v != verdictApproved && staysCancelled(&sc.was, sc.stack.Generation, sc.found) {
+	if v != verdictApproved && staysCancelled(&sc.was, sc.stack, sc.found) {
 		return stillCancelled(&sc.was)
 	}
 	if err := r.publishViewBeforeRun(ctx, sc, pl, record, v); err != nil {
