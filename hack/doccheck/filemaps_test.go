@@ -15,7 +15,7 @@ import (
 // largePackage is the number of files, without tests, from which a package needs a file map.
 const largePackage = 12
 
-var mapEntry = regexp.MustCompile(`(?m)^ +- (\w+\.go(?:, \w+\.go)*): `)
+var mapEntry = regexp.MustCompile(`(?m)^ +- ([\w.]+\.go(?:, [\w.]+\.go)*): `)
 
 // packages returns the paths of the Go files of each folder, without tests.
 func packages(files tree) map[string][]string {
