@@ -58,6 +58,7 @@ func TestInvalidSettings(t *testing.T) {
 		"without user":             {"endpoint": "https://me:secret@example.com"},
 		"http or https":            {"endpoint": "localhost:5000"},
 		"12 digits":                {"allowed_account_ids": []any{"1"}},
+		"must be an ARN":           {"role_arn": "deploy"},
 		"needs the ARN":            {"external_id": "x"},
 		`alias "dr"`:               {"aliases": map[string]any{"dr": map[string]any{"region": "?"}}},
 		"no name":                  {"aliases": map[string]any{"": map[string]any{}}},

@@ -40,6 +40,8 @@ type Account struct {
 
 // The names under which model.Credentials.Retrieve gives an identity: access keys, or a web
 // identity token. If it gives no value at all, the ambient identity is used where that is allowed.
+//
+//nolint:gosec // names, not values
 const (
 	AccessKeyID      = "AWS_ACCESS_KEY_ID"
 	SecretAccessKey  = "AWS_SECRET_ACCESS_KEY"
@@ -50,7 +52,7 @@ const (
 // Values are the settings in the form that the engine hands to Open.
 func (s Settings) Values() model.Settings {
 	var values model.Settings
-	text, _ := json.Marshal(s) // strings, and lists and maps of them, always encode and decode
+	text, _ := json.Marshal(s) //nolint:errchkjson // strings, and lists and maps of them, always encode and decode
 	_ = json.Unmarshal(text, &values)
 	return values
 }
@@ -92,6 +94,8 @@ func (a Account) check() error {
 		return fmt.Errorf("%.64q is not the name of a region, such as eu-north-1", a.Region)
 	case a.Endpoint != "" && !isEndpoint(a.Endpoint):
 		return errors.New("the endpoint must be an http or https URL without user, query and fragment")
+	case a.RoleARN != "" && (!strings.HasPrefix(a.RoleARN, "arn:") || !strings.Contains(a.RoleARN, ":role/")):
+		return errors.New("the role must be an ARN, such as arn:aws:iam::123456789012:role/deploy")
 	case a.ExternalID != "" && a.RoleARN == "":
 		return errors.New("an external id needs the ARN of a role")
 	case slices.ContainsFunc(a.AllowedAccountIDs, func(id string) bool { return !IsAccountID(id) }):

@@ -90,7 +90,7 @@ func (b bucket) Delete(ctx context.Context) error {
 	b.service.regions.Delete(b.key())
 	_, err := b.api.DeleteBucket(ctx, &s3.DeleteBucketInput{Bucket: b.name, ExpectedBucketOwner: &b.Caller.ID})
 	if resource.HasCode(err, "BucketNotEmpty") {
-		return resource.Advise(err, "empty bucket '%s', or apply force_destroy=True to it first", *b.name)
+		return resource.Advise(err, "empty bucket '%s', or apply force_destroy=True to it first (with --target, if the rest is already destroyed)", *b.name)
 	}
 	return err
 }
