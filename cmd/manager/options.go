@@ -167,7 +167,7 @@ func (o *options) check() error {
 		return fmt.Errorf("--memory must be from 0 to %d", int64(maxMemory))
 	case o.memoryTotal != 0 && o.memoryTotal < minMemoryTotal:
 		return fmt.Errorf("--memory-total must be 0 or at least %d", int64(minMemoryTotal))
-	case !(o.awsRate >= 1 && o.awsRate <= 10_000): //nolint:staticcheck // this form refuses NaN too
+	case !(o.awsRate >= 1 && o.awsRate <= 10_000): // this form refuses NaN too
 		return fmt.Errorf("--aws-rate-limit must be between 1 and 10000")
 	case o.runSlots < 1:
 		return fmt.Errorf("--run-slots must be at least 1")

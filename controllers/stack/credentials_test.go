@@ -172,6 +172,7 @@ func TestCredentialsDeletedFirst(t *testing.T) {
 		}, 1},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
+			t.Parallel()
 			l, cloud := newLand(t), &fakeAWS{}
 			l.grantKeys(devAccount)
 			l.operate(cloud.install)

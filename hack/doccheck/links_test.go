@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	codeBlock   = regexp.MustCompile("(?ms)^```.*?^```")
+	codeBlock   = regexp.MustCompile("(?ms)^```.*?\n```")
 	link        = regexp.MustCompile(`\]\(([^):#\s]*)(?:#([^)\s]*))?\)`) // without a colon, so relative
 	heading     = regexp.MustCompile(`(?m)^#+ (.*)$`)
 	punctuation = regexp.MustCompile("[^a-z0-9 _-]")

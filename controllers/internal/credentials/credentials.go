@@ -90,7 +90,7 @@ func (b Broker) retrieve(ctx context.Context, stack *v1alpha1.Stack, a account) 
 const maxKeyBytes = 16 << 10
 
 // headerSafe matches what can be sent in an HTTP header as it is.
-var headerSafe = regexp.MustCompile(`^[!-~]+$`)
+var headerSafe = regexp.MustCompile(`^[[:graph:]]+$`)
 
 // accessKeys reads the access keys of a Secret and ignores its other data.
 func (b Broker) accessKeys(ctx context.Context, stack *v1alpha1.Stack, secret string) (map[string]string, error) {

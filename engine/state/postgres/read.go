@@ -69,7 +69,7 @@ func (s *Store) Load(ctx context.Context, partition string) (snapshot *state.Sna
 }
 
 const (
-	beginSnapshot = "begin isolation level repeatable read read only"
+	beginSnapshot = "begin isolation level repeatable read, read only"
 	endSnapshot   = "commit"
 )
 
@@ -91,6 +91,8 @@ func loadHeader(rows pgx.Rows, into *state.Snapshot) error {
 // rowsQuery selects individual columns, because converting whole rows to JSON and back would dominate the load time.
 //
 // A schema of readableVersion lacks some columns. Their names then resolve to those of defaults.
+//
+//nolint:unqueryvet // the subquery names the columns
 const rowsQuery = `select n.* from (select ''::text as account, ''::text as region, false as was_confirmed) defaults, lateral (
 	select id, type, kind, environment, provider, provider_version, input_hash, status, row_uid, attempt, prevent_destroy, create_before_destroy,
 	updated_at, epoch, account, region, was_confirmed,

@@ -28,7 +28,8 @@ func (c change) begin(t *testing.T, r resource) (object, *ir.Compilation) {
 		o.apply(o.config(*c.from))
 	}
 	if c.to == nil {
-		return o, o.compile("", nil)
+		empty := o.compile("", nil)
+		return o, empty
 	}
 	return o, o.config(*c.to)
 }

@@ -115,6 +115,7 @@ func TestDataSources(t *testing.T) {
 	t.Parallel()
 	for _, d := range dataSources {
 		t.Run(d.name, func(t *testing.T) {
+			t.Parallel()
 			o := newObject(t, resource{name: d.name, args: `region="$region"`})
 			config := o.config(version{})
 			o.apply(config)
