@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"crypto/x509"
 	"encoding/base64"
+	"encoding/json"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -46,14 +47,16 @@ func (r *Registry) PutBlob(repository string, data []byte) error {
 	return r.put(http.MethodPost, fmt.Sprintf("/v2/%s/blobs/uploads/?digest=sha256:%x", repository, sha256.Sum256(data)), data)
 }
 
-// PutManifest stores any bytes as an image manifest, bypassing login and faults.
+// PutManifest stores any bytes as a manifest, bypassing login and faults.
 func (r *Registry) PutManifest(repository, tag string, data []byte) error {
 	return r.put(http.MethodPut, "/v2/"+repository+"/manifests/"+tag, data)
 }
 
 func (r *Registry) put(method, target string, data []byte) error {
 	req, answer := httptest.NewRequest(method, target, bytes.NewReader(data)), httptest.NewRecorder()
-	req.Header.Set("Content-Type", "application/vnd.oci.image.manifest.v1+json")
+	declared := struct{ MediaType string }{"application/vnd.oci.image.manifest.v1+json"}
+	_ = json.Unmarshal(data, &declared) // tests store malformed manifests too
+	req.Header.Set("Content-Type", declared.MediaType)
 	r.store.ServeHTTP(answer, req)
 	if answer.Code != http.StatusCreated {
 		return fmt.Errorf("%s %s: status %d: %s", method, target, answer.Code, answer.Body)
