@@ -131,6 +131,10 @@ func (w *walk) entries(dir string) ([]fs.DirEntry, error) {
 		return nil, fmt.Errorf("'%s' holds more than %d files and folders", Shown(w.root), entriesPerFile*w.limits.Files)
 	}
 	w.seen += len(entries)
+	// Empty folders count as neither files nor bytes, but walking them again and again takes time.
+	if w.reader.listed += len(entries); w.reader.listed > entriesPerFile*w.limits.TotalFiles {
+		return nil, fmt.Errorf("with '%s' one evaluation lists more than the %d files and folders allowed", Shown(w.root), entriesPerFile*w.limits.TotalFiles)
+	}
 	slices.SortFunc(entries, func(a, b fs.DirEntry) int { return strings.Compare(a.Name(), b.Name()) })
 	return entries, nil
 }

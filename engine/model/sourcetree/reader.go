@@ -25,8 +25,9 @@ type Reader struct {
 	Tree   fs.FS
 	Limits Limits // a zero field takes its default
 
-	read  int64 // bytes so far
-	files int   // files so far
+	read   int64 // bytes so far
+	files  int   // files so far
+	listed int   // directory entries so far
 }
 
 // Limits bound what a Reader reads.

@@ -349,3 +349,12 @@ func FuzzPath(f *testing.F) {
 		}
 	})
 }
+
+func TestRepeatedWalksOfEmptyFoldersAreLimited(t *testing.T) {
+	r := &sourcetree.Reader{Tree: fstest.MapFS{"a/empty": {Mode: fs.ModeDir}}, Limits: sourcetree.Limits{TotalFiles: 1}}
+	for walk := 1; walk <= 11; walk++ {
+		if _, err := r.Manifest(t.Context(), "a"); (err != nil) != (walk == 11) {
+			t.Errorf("walk %d: %v", walk, err)
+		}
+	}
+}
