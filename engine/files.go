@@ -78,6 +78,9 @@ func (e *Engine) UnpackFiles(ctx context.Context, doc *ir.Document, archive []by
 	return tree, nil
 }
 
+// ReadsFiles reports whether any resource of the document reads files.
+func (e *Engine) ReadsFiles(doc *ir.Document) bool { return len(e.fileUses(doc)) > 0 }
+
 // fileUse is a path that a resource reads, with the fingerprint that the document records for it.
 type fileUse struct {
 	node        string

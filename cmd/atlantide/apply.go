@@ -121,7 +121,7 @@ func (c *applyCommand) load(cmd *cobra.Command, args []string) (*workspace, *eva
 	if err != nil {
 		return nil, nil, err
 	}
-	e, err := w.artifact(args[0])
+	e, err := w.artifact(cmd.Context(), args[0])
 	if err != nil {
 		w.Close()
 		return nil, nil, err

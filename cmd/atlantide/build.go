@@ -57,12 +57,9 @@ func newBuild(a *app) *cobra.Command {
 
 // build writes the artifact of a config atomically.
 func (w *workspace) build(e *evaluated, to string) (*report.ArtifactFile, error) {
-	file, err := outfile.New(w.Project, "the artifact", to, e.Config)
+	file, err := w.artifactOutput(to, e.Config)
 	if err != nil {
 		return nil, err
-	}
-	if file.IsLink && to == defaultArtifact {
-		return nil, file.WriteError(errors.New("it is a link, which whoever wrote the project may have put where it is written by default; name what it leads to with -o"))
 	}
 	pins, err := engine.ComponentPins(w.tree)
 	if err != nil {
@@ -76,6 +73,18 @@ func (w *workspace) build(e *evaluated, to string) (*report.ArtifactFile, error)
 		return nil, err
 	}
 	return report.NewArtifactFile(to, data, ir.NewArtifact(e.Compilation, pins)), nil
+}
+
+// artifactOutput checks the file that --output names, which must not be the command's input.
+func (w *workspace) artifactOutput(to, input string) (*outfile.File, error) {
+	file, err := outfile.New(w.Project, "the artifact", to, input)
+	if err != nil {
+		return nil, err
+	}
+	if file.IsLink && to == defaultArtifact {
+		return nil, file.WriteError(errors.New("it is a link, which whoever wrote the project may have put where it is written by default; name what it leads to with -o"))
+	}
+	return file, nil
 }
 
 func printBuilt(con *terminal.Console, asJSON bool, e *evaluated, built *report.ArtifactFile) error {

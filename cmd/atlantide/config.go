@@ -163,11 +163,11 @@ func (w *workspace) load(ctx context.Context, o *configFlags, flags *pflag.FlagS
 			return nil, model.Errorf(model.AtlantideError, model.ClassUser, "--%s says how a config is evaluated, and an artifact was already; give it to the build", name)
 		}
 	}
-	return w.artifact(given)
+	return w.artifact(ctx, given)
 }
 
-// artifact reads and verifies an artifact.
-func (w *workspace) artifact(name string) (*evaluated, error) {
+// artifact reads and verifies an artifact. Its files are those that were pulled with it, or else the project's.
+func (w *workspace) artifact(ctx context.Context, name string) (*evaluated, error) {
 	data, err := w.readArtifact(name)
 	if err != nil {
 		return nil, err
@@ -176,7 +176,14 @@ func (w *workspace) artifact(name string) (*evaluated, error) {
 	if err != nil {
 		return nil, artifactError(name, err)
 	}
-	compilation.Source = w.tree // an artifact does not contain source files
+	pulled, _, err := w.pulledFiles(ctx, name, compilation.Document)
+	if err != nil {
+		return nil, err
+	}
+	compilation.Source = w.tree
+	if pulled != nil {
+		compilation.Source = pulled
+	}
 	return &evaluated{Compilation: compilation, Config: name}, nil
 }
 

@@ -11,7 +11,7 @@
 //   - validate.go, plan.go, graph.go: inspecting a config
 //   - apply.go, deploy.go, destroy.go: changing resources
 //   - refresh.go, import.go: reading resources
-//   - build.go, verify.go: artifacts
+//   - build.go, verify.go, push.go, pull.go: artifacts
 //   - output.go: recorded outputs
 //   - providers.go, resources.go, schema.go: describing providers and their types
 //   - secret.go: all "secret" commands
@@ -34,9 +34,11 @@
 //   - formatflags.go: --format and --json
 //   - planflags.go: flags that select what is planned and how it is shown
 //   - providerflags.go: --region, and the settings and credentials that providers get
+//   - registryflags.go: --plain-http, and the logins for registries
 //   - runflags.go: --confirm, --expect and --parallelism
 //   - workspace.go: opening the project, with its engine and providers
 //   - config.go: input flags; loading a config or an artifact
+//   - artifactfiles.go: the files that travel with an artifact
 //   - target.go: state flags; opening the state store and its lock
 //   - partition.go: --stack, which selects a Stack in an operator's database
 //   - operatorstack.go: the lock, key and providers for refresh and import with --stack

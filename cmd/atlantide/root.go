@@ -61,7 +61,7 @@ func newRoot(a *app) *cobra.Command {
 	root.SetHelpCommand(newHelp())
 	root.AddCommand(
 		newValidate(a), newPlan(a), newApply(a), newDestroy(a), newRefresh(a), newImport(a),
-		newBuild(a), newVerify(a), newDeploy(a),
+		newBuild(a), newVerify(a), newPush(a), newPull(a), newDeploy(a),
 		newProviders(a), newResources(a), newSchema(a),
 		newGraph(a), newOutput(a), newState(a), newSecret(a), newCompletion(a.Console),
 	)

@@ -5,7 +5,6 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/report"
 	"github.com/atlantide-org/atlantide-operator/engine"
-	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 )
 
 func newVerify(a *app) *cobra.Command {
@@ -14,7 +13,7 @@ func newVerify(a *app) *cobra.Command {
 		Use:   "verify [OPTIONS] ARTIFACT",
 		Short: "Check that an artifact is whole, and fits the providers here",
 		Long: "Check an artifact: its form, its graph, that it hashes to what it says, and that the providers here are\n" +
-			"compatible with those that it pins.",
+			"compatible with those that it pins. Files that were pulled with it are checked against its fingerprints.",
 		Args: arguments(1, "ARTIFACT"),
 
 		DisableFlagsInUseLine: true,
@@ -32,10 +31,18 @@ func newVerify(a *app) *cobra.Command {
 			if err != nil {
 				return artifactError(args[0], err)
 			}
-			if format.json {
-				return report.NewArtifactFile(args[0], data, verified).PrintJSON(a.Out, "", nil)
+			tree, _, err := w.pulledFiles(cmd.Context(), args[0], verified.Document)
+			if err != nil {
+				return err
 			}
-			return a.Out.Success("ok", safetext.Name(args[0])+": hash and provider pins verified")
+			result := report.NewArtifactFile(args[0], data, verified)
+			if tree != nil {
+				result.Tree = args[0] + treeSuffix
+			}
+			if format.json {
+				return result.PrintJSON(a.Out, "", nil)
+			}
+			return a.Out.Success("ok", result.Verified())
 		},
 	}
 	format.registerJSON(cmd)

@@ -135,14 +135,21 @@ func newRegistry(p *project.Project, database string) (*providers.Registry, erro
 // could forge the state, destroy the secrets, or change what the next command runs.
 func ownFiles(p *project.Project, database string) []local.Reserved {
 	own := []local.Reserved{{Path: project.FileName}, {Path: components.LockFile}, {Path: ".atlantis"}, {Path: ".git"}}
-	for _, each := range p.InEveryProfile() {
-		own = append(own, secretFiles(each, "")...)
-		own = append(own, stateFiles(each, each.LocalState())...)
-	}
+	own = append(own, stateAndSecretFiles(p)...)
 	if database != "" {
 		own = append(own, stateFiles(p, database)...)
 	}
 	return own
+}
+
+// stateAndSecretFiles lists the local databases, keys and secret stores of all profiles, by absolute path.
+func stateAndSecretFiles(p *project.Project) []local.Reserved {
+	var files []local.Reserved
+	for _, each := range p.InEveryProfile() {
+		files = append(files, secretFiles(each, "")...)
+		files = append(files, stateFiles(each, each.LocalState())...)
+	}
+	return files
 }
 
 // stateFiles lists a SQLite database, its companion files and its secrets.

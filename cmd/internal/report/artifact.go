@@ -19,6 +19,8 @@ type ArtifactFile struct {
 	checksum string // hex SHA-256 of the file
 	bytes    int
 	*ir.Artifact
+
+	Tree string // the archive of its files, if one was verified
 }
 
 // NewArtifactFile describes the file of the given name, whose content data encodes a.
@@ -35,6 +37,15 @@ func (f *ArtifactFile) Summary() string {
 	text := fmt.Sprintf("%s — %d nodes, hash %s…, pins %s", safetext.Name(f.name), len(f.Document.Nodes), f.Hash[:shortHashLength], pinsText(f.Pins, 0))
 	if len(f.ComponentPins) > 0 {
 		text += ", components " + pinsText(f.ComponentPins, shortHashLength)
+	}
+	return text
+}
+
+// Verified says in one line what verify checked.
+func (f *ArtifactFile) Verified() string {
+	text := safetext.Name(f.name) + ": hash and provider pins verified"
+	if f.Tree != "" {
+		text += ", and the files in " + safetext.Name(f.Tree)
 	}
 	return text
 }
@@ -57,6 +68,7 @@ type artifactDocument struct {
 	OK            bool                 `json:"ok"`
 	Artifact      string               `json:"artifact"`
 	Config        string               `json:"config,omitempty"` // build only
+	Tree          string               `json:"tree,omitempty"`   // verify only
 	Nodes         int                  `json:"nodes"`
 	IRHash        string               `json:"ir_hash"`
 	SHA256        string               `json:"sha256"`
@@ -70,7 +82,7 @@ type artifactDocument struct {
 // PrintJSON prints the document of build, or of verify, which has no config and no warnings.
 func (f *ArtifactFile) PrintJSON(w io.Writer, config string, warnings []model.Diagnostic) error {
 	return jsondoc.Print(w, artifactDocument{
-		SchemaVersion: jsondoc.SchemaVersion, OK: true, Artifact: f.name,
+		SchemaVersion: jsondoc.SchemaVersion, OK: true, Artifact: f.name, Tree: f.Tree,
 		Nodes: len(f.Document.Nodes), IRHash: f.Hash, SHA256: f.checksum, Bytes: f.bytes,
 		ProviderPins: nonNil(f.Pins), ComponentPins: nonNil(f.ComponentPins),
 		Envs: newEnvironments(f.EnvsDeclared, f.EnvsSelected), Config: config, Diagnostics: jsondoc.Diagnostics(warnings),

@@ -9,6 +9,7 @@
 //   - import.go: what an import did, and what could be imported
 //   - validation.go: a config that compiles
 //   - artifact.go: an artifact that was built or verified
+//   - transfer.go: an artifact that was pushed or pulled
 //   - outputs.go: recorded outputs
 //   - variables.go: outputs as shell, dotenv or GitHub variables
 //   - statelist.go: the tables of nodes, locks and health checks
