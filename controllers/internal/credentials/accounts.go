@@ -111,9 +111,17 @@ func Destination(spec *v1alpha1.StackSpec) string {
 
 // reach identifies the AWS accounts that a can lead to; "" is the operator's own.
 func (a account) reach() string {
+	allowed := slices.Sorted(slices.Values(a.AllowedAccountIDs))
+	if len(allowed) == 1 {
+		return allowed[0]
+	}
+	// Among several allowed accounts, the credentials decide.
+	return strings.Join(append(allowed, a.credentialsAccount()), ",")
+}
+
+// credentialsAccount identifies the account of the credentials, as far as the spec tells.
+func (a account) credentialsAccount() string {
 	switch {
-	case len(a.AllowedAccountIDs) > 0:
-		return strings.Join(slices.Sorted(slices.Values(a.AllowedAccountIDs)), ",")
 	case a.RoleARN != "":
 		upToAccountID, _, _ := strings.Cut(a.RoleARN, ":role/")
 		return upToAccountID

@@ -144,7 +144,9 @@ func TestDestination(t *testing.T) {
 		same          bool
 	}{
 		{"another Secret may be another account", spec{keys, ""}, spec{"secretRef: {name: b}", ""}, false},
-		{"unless the accounts are listed", spec{keys, oneOrTwo}, spec{role, "allowedAccountIds: ['2', '1']"}, true},
+		{"unless only one account is allowed", spec{keys, "allowedAccountIds: ['1']"}, spec{role, "allowedAccountIds: ['1']"}, true},
+		{"from one allowed account to another", spec{role, oneOrTwo}, spec{strings.ReplaceAll(role, "1", "2"), oneOrTwo}, false},
+		{"the order of the list", spec{keys, oneOrTwo}, spec{keys, "allowedAccountIds: ['2', '1']"}, true},
 		{"the list is removed", spec{keys, oneOrTwo}, spec{keys, ""}, false},
 		{"another role of the account", spec{role, ""}, spec{keys + ", roleARN: '" + roleARN + "b'", ""}, true},
 		{"a role of another account", spec{role, ""}, spec{strings.ReplaceAll(role, "1", "2"), ""}, false},
