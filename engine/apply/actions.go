@@ -17,7 +17,13 @@ func (t *task) create(ctx context.Context, c *plan.Change) error {
 	if err != nil {
 		return err
 	}
-	err = t.createOver(ctx, row, inputs, t.plan.Snapshot.Rows[c.NodeID])
+	left := t.plan.Snapshot.Rows[c.NodeID]
+	t.ledger.note(func() {
+		if t.ledger.gone[c.NodeID] { // in phase 0
+			left = nil
+		}
+	})
+	err = t.createOver(ctx, row, inputs, left)
 	return t.done(row, err, &t.ledger.report.Created, undo{kind: undoCreated, node: c.Desired})
 }
 

@@ -62,7 +62,9 @@ func (t *task) delete(ctx context.Context, c *plan.Change) error {
 	}
 	t.ledger.note(func() {
 		t.ledger.gone[row.ID] = true
-		t.ledger.report.Deleted = append(t.ledger.report.Deleted, row.ID)
+		if c.Action == plan.Delete {
+			t.ledger.report.Deleted = append(t.ledger.report.Deleted, row.ID)
+		}
 	})
 	t.releaseSlot(row)
 	return t.journal.commit(state.Batch{DeleteRows: []string{row.ID}})

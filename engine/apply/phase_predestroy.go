@@ -35,6 +35,8 @@ func (x *execution) earlyPhase(ctx context.Context) error {
 			return nil
 		case c.Action == plan.Delete:
 			return t.node(c, t.delete)
+		case c.Action == plan.Create:
+			return t.timed(c, t.delete) // what an interrupted create left
 		default:
 			return t.timed(c, t.deleteHalf) // its start is reported with the create
 		}

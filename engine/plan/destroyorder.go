@@ -1,6 +1,12 @@
 package plan
 
-import "strings"
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/atlantide-org/atlantide-operator/engine/model"
+)
 
 // EarlyDestroys returns, by node id, the changes whose recorded object is destroyed before anything
 // is created (EX-42). These are the transitive dependents of destroy-first replaces that the run is
@@ -21,7 +27,7 @@ func (p *Plan) EarlyDestroys() map[string]*Change {
 	dependents := map[string][]*Change{}
 	for i := range p.Changes {
 		c := &p.Changes[i]
-		if !c.certainlyDestroys() {
+		if !c.certainlyDestroys() && !p.losesUpstream(c) {
 			continue
 		}
 		for _, up := range c.recordedEdges() {
@@ -46,4 +52,21 @@ func (p *Plan) EarlyDestroys() map[string]*Change {
 // certainlyDestroys reports whether the change is a delete or an unconditional destroy-first replace.
 func (c *Change) certainlyDestroys() bool {
 	return c.Action == Delete || c.Action == Replace && !c.Conditional && !c.CreateBeforeDestroy
+}
+
+// losesUpstream reports whether c repeats an interrupted create that has an immutable reference to a
+// node which is certainly replaced destroy-first. Had that create been confirmed, c would be a
+// replace (DF-31).
+func (p *Plan) losesUpstream(c *Change) bool {
+	if c.Action != Create || c.Prior == nil || !c.Prior.Unconfirmed() || c.Protected() {
+		return false
+	}
+	for _, field := range immutableFields(schemaOf(p.schemas, c.Prior.Type), slices.Collect(maps.Keys(c.Prior.Properties))) {
+		for _, ref := range model.References(c.Prior.Properties[field]) {
+			if up := p.change(ref.NodeID); up != nil && up.Action == Replace && up.certainlyDestroys() {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -59,6 +59,20 @@ func TestTheExampleIsRolledBack(t *testing.T) {
 	s.expectEmptyState()
 }
 
+// IAM refuses to delete a role that has a policy, whether or not the state has confirmed it.
+func TestTheExampleIsReplacedAfterAnInterruptedCreate(t *testing.T) {
+	t.Parallel()
+	s := newStack(t, awstest.New(t))
+	s.cloud.Add(awstest.Rule{On: "iam.PutRolePolicy", Do: awstest.DropResponse()})
+	if _, err := s.tryApply(s.example("one"), plan.OnFailureHalt); err == nil {
+		t.Fatal("the policy was confirmed without a response")
+	}
+	s.cloud.Reset()
+	s.apply(s.example("two"))
+	s.expectSettled(s.example("two"))
+	s.expectNoTrace("one")
+}
+
 // BenchmarkFirstApply applies the example at parallelism 10 with 50 ms added to every request. The goal is at most 1.5
 // times the critical path, which counts the added latency alone and nothing for the emulator's own work.
 func BenchmarkFirstApply(b *testing.B) {
