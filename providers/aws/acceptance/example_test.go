@@ -73,6 +73,20 @@ func TestTheExampleIsReplacedAfterAnInterruptedCreate(t *testing.T) {
 	s.expectNoTrace("one")
 }
 
+// The old role is gone and the new one is refused, so the row of the policy refers to nothing.
+func TestTheExampleIsDestroyedAfterARefusedReplace(t *testing.T) {
+	t.Parallel()
+	s := newStack(t, awstest.New(t))
+	s.apply(s.example("one"))
+	object{stack: s}.byHand(api("iam.CreateRole", "RoleName=two-$account-worker&AssumeRolePolicyDocument="+trustEC2))
+	if _, err := s.tryApply(s.example("two"), plan.OnFailureRollback); err == nil {
+		t.Fatal("a foreign role was taken over")
+	}
+	s.refresh()
+	s.destroy()
+	s.expectNoTrace("one")
+}
+
 // BenchmarkFirstApply applies the example at parallelism 10 with 50 ms added to every request. The goal is at most 1.5
 // times the critical path, which counts the added latency alone and nothing for the emulator's own work.
 func BenchmarkFirstApply(b *testing.B) {

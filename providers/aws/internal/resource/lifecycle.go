@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	provider "github.com/atlantide-org/atlantide-operator/providers/aws"
@@ -110,6 +111,9 @@ func createOrTakeOver(ctx context.Context, object Object) (model.Outputs, error)
 }
 
 func (o operations) Read(ctx context.Context, r *model.Request) (model.Observed, bool, error) {
+	if o.untraceable(r) {
+		return nil, false, nil
+	}
 	call, err := o.call(r)
 	if err != nil {
 		return nil, false, err
@@ -140,6 +144,9 @@ func (o operations) Update(ctx context.Context, r *model.Request) (model.Outputs
 }
 
 func (o operations) Delete(ctx context.Context, r *model.Request) error {
+	if o.untraceable(r) {
+		return r.Guard.Check()
+	}
 	call, err := o.call(r)
 	if err != nil {
 		return err
@@ -154,6 +161,13 @@ func (o operations) Delete(ctx context.Context, r *model.Request) error {
 		return client.Unwrap(err)
 	}
 	return nil
+}
+
+// untraceable reports whether r is about an unconfirmed create that recorded nothing and whose name
+// is not known any more. The plan warns of such a row (EX-26); an error would block every destroy.
+func (o operations) untraceable(r *model.Request) bool {
+	unknown := func(field string) bool { _, known := r.Inputs[field]; return !known }
+	return r.Prior != nil && r.Prior.Unconfirmed && len(r.Prior.Outputs) == 0 && slices.ContainsFunc(o.schema.IdentityFields(), unknown)
 }
 
 // wasCreated reports whether the create of an unconfirmed row made the object. It did not if AWS
