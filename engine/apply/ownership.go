@@ -31,6 +31,7 @@ type ownership struct {
 type markedOwner struct {
 	name     string
 	snapshot *state.Snapshot // nil unless it is known to live
+	orphan   string          // the id of its partition, if that has ended and can be adopted again
 	unknown  bool            // nobody can be asked whether it lives
 }
 
@@ -57,6 +58,9 @@ func (o *ownership) takeMarks(ctx context.Context, row *state.Row, inputs map[st
 		return otherClaim{}, err
 	case owner.unknown:
 		return otherClaim{text: fmt.Sprintf("it is marked as owned by %+.256q, which cannot be asked from here; make sure that this owner no longer manages it", mark)}, nil
+	case owner.orphan != "":
+		return otherClaim{text: fmt.Sprintf("it was left by %s, and a new Stack of that name could change or destroy it; purge partition %s once all of it is imported",
+			owner.name, owner.orphan)}, nil
 	case owner.snapshot == nil:
 		return otherClaim{}, nil
 	}
@@ -113,9 +117,10 @@ func (o *ownership) lookUp(ctx context.Context, mark string) (markedOwner, error
 		return markedOwner{unknown: !strings.HasPrefix(mark, o.self.Installation+"/")}, nil
 	}
 	p := &found[0]
+	name := "Stack " + p.Namespace + "/" + p.Name
 	if p.Ended != "" {
-		return markedOwner{}, nil
+		return markedOwner{name: name, orphan: p.ID}, nil
 	}
 	snapshot, err := o.stacks.Load(ctx, p.ID)
-	return markedOwner{name: "Stack " + p.Namespace + "/" + p.Name, snapshot: snapshot}, err
+	return markedOwner{name: name, snapshot: snapshot}, err
 }

@@ -52,7 +52,7 @@ func TestOwnershipMarks(t *testing.T) {
 		{"a living Stack", "here/team/live", "x", "k", apply.Blocked, "s:test.Bucket:x of Stack team/web"},
 		{"one that renamed the node", "here/team/live", "former", "theirs", apply.Blocked, "s:test.Bucket:x of Stack team/web"},
 		{"one that forgot it", "here/team/live", "gone", "k", apply.Imported, ""},
-		{"an orphan", "here/team/orphan", "x", "theirs", apply.Imported, ""},
+		{"an orphan", "here/team/orphan", "x", "theirs", apply.Imported, "purge partition orphan"},
 		{"a purged partition", "here/team/purged", "x", "k", apply.Imported, ""},
 		{"another installation", "there/team/live", "x", "k", apply.Imported, `"there/team/live"`},
 		{"a mark that is no owner id", "\x1b/", "x", "k", apply.Imported, `"\x1b/"`},
