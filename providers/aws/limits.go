@@ -48,6 +48,8 @@ var limits = []struct {
 	{"aws.S3Bucket", "tags", checkTagCharacters},
 	{"aws.S3Bucket", "encryption", oneOf("AES256", "aws:kms", "aws:kms:dsse")},
 	{"aws.S3Bucket", "kms_key_id", checkBucketKey},
+	{"aws.S3BucketPolicy", "bucket", name(3, 255, "_-.")}, // the SDK would derive a host from an ARN
+	{"aws.S3Folder", "bucket", name(3, 255, "_-.")},
 	{"aws.SnsSubscription", "protocol", oneOf("sqs", "lambda", "http", "https", "email", "email-json", "sms", "application")},
 	{"aws.SnsTopic", "name", name(1, 256, "_-")},
 	{"aws.SqsQueue", "visibility_timeout", between(0, 43_200)},

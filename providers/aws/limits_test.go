@@ -36,6 +36,8 @@ func TestCheckLimits(t *testing.T) {
 		{"EC2 takes it", "Vpc", in{"tags": in{"teams": "a,b"}}, ""},
 		{"a description in Latin-1", "IamRole", in{"description": "für (fast) alle"}, ""},
 		{"one with a dash", "IamRole", in{"description": "web — prod"}, "Latin-1"},
+		{"an ARN in place of a bucket", "S3Folder", in{"bucket": "arn:aws:s3:x:123456789012:accesspoint/a"}, "bucket must"},
+		{"a bucket that leaves the path of the endpoint", "S3BucketPolicy", in{"bucket": ".."}, "bucket must"},
 		{"a short name", "DynamoDbTable", in{"table_name": "t"}, "3 to 255"},
 		{"a name that would change an ARN", "SnsTopic", in{"name": "a:b"}, "name must"},
 		{"the end of a range", "SqsQueue", in{"receive_wait_time_seconds": int64(20)}, ""},
