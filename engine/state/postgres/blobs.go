@@ -15,14 +15,14 @@ import (
 
 // putBlobStatement overwrites an existing blob, which repairs a damaged one.
 const putBlobStatement = `
-insert into blobs (installation, namespace, digest, data)
-select $1, $2, $3, $4::bytea from blobs where installation = $1 and namespace = $2
-having bool_or(digest = $3) or coalesce(sum(greatest(octet_length(data), $5)), 0) + greatest(octet_length($4::bytea), $5) <= $6
-on conflict (installation, namespace, digest) do update set data = excluded.data, put_at = now()`
+insert into blobs (installation, namespace, digest, data, tree, tree_size, size)
+select $1, $2, $3, $4, $5, $6, $7::bigint from blobs where installation = $1 and namespace = $2
+having bool_or(digest = $3) or coalesce(sum(greatest(size, $8)), 0) + greatest($7::bigint, $8) <= $9
+on conflict (installation, namespace, digest) do update set data = $4, tree = $5, tree_size = $6, size = $7, put_at = now()`
 
 // PutBlob implements state.Blobs.
-func (s *Store) PutBlob(ctx context.Context, namespace string, data []byte, quota int64) (string, error) {
-	digest := blobDigest(data)
+func (s *Store) PutBlob(ctx context.Context, namespace string, blob state.Blob, quota int64) (string, error) {
+	digest, size := blobDigest(blob.Data), len(blob.Data)+len(blob.Tree)
 	return digest, s.do(ctx, "store "+digest, func(ctx context.Context) error {
 		if err := s.writable(ctx); err != nil {
 			return err
@@ -32,10 +32,11 @@ func (s *Store) PutBlob(ctx context.Context, namespace string, data []byte, quot
 			if _, err := tx.Exec(ctx, "select pg_advisory_xact_lock(hashtextextended($1, 0))", "blobs/"+s.options.Installation+"/"+namespace); err != nil {
 				return err
 			}
-			tag, err := tx.Exec(asWrite(ctx), putBlobStatement, s.options.Installation, namespace, digest, data, state.MinBlobCharge, quota)
+			tag, err := tx.Exec(asWrite(ctx), putBlobStatement, s.options.Installation, namespace, digest,
+				blob.Data, blob.Tree, blob.TreeSize, size, state.MinBlobCharge, quota)
 			if err == nil && tag.RowsAffected() == 0 {
 				return model.Errorf(model.StateError, model.ClassTransient,
-					"%w: %d more bytes do not fit into the %d of namespace '%s'; delete unused Artifacts", state.ErrBlobQuota, len(data), quota, namespace)
+					"%w: %d more bytes do not fit into the %d of namespace '%s'; delete unused Artifacts", state.ErrBlobQuota, size, quota, namespace)
 			}
 			return err
 		})
@@ -44,25 +45,25 @@ func (s *Store) PutBlob(ctx context.Context, namespace string, data []byte, quot
 
 // BlobSize implements state.Blobs.
 func (s *Store) BlobSize(ctx context.Context, key state.BlobKey) (size int64, err error) {
-	err = s.readBlob(ctx, key, "octet_length(data)", &size)
+	err = s.readBlob(ctx, key, "size + tree_size", &size)
 	return size, err
 }
 
 // Blob implements state.Blobs.
-func (s *Store) Blob(ctx context.Context, key state.BlobKey) (data []byte, err error) {
-	if err := s.readBlob(ctx, key, "data", &data); err != nil {
-		return nil, err
+func (s *Store) Blob(ctx context.Context, key state.BlobKey) (blob state.Blob, err error) {
+	if err := s.readBlob(ctx, key, "data, tree, tree_size", &blob.Data, &blob.Tree, &blob.TreeSize); err != nil {
+		return state.Blob{}, err
 	}
-	if blobDigest(data) != key.Digest {
-		return nil, model.Errorf(model.StateError, model.ClassUnknown, "the stored bytes of %s have another digest; create its Artifact again", key.Digest)
+	if blobDigest(blob.Data) != key.Digest {
+		return state.Blob{}, model.Errorf(model.StateError, model.ClassUnknown, "the stored bytes of %s have another digest; create its Artifact again", key.Digest)
 	}
-	return data, nil
+	return blob, nil
 }
 
-func (s *Store) readBlob(ctx context.Context, key state.BlobKey, column string, into any) error {
+func (s *Store) readBlob(ctx context.Context, key state.BlobKey, columns string, into ...any) error {
 	return s.read(ctx, "read "+key.Digest, func(ctx context.Context) error {
-		err := s.pool.QueryRow(asQuery(ctx), "select "+column+" from blobs where installation = $1 and namespace = $2 and digest = $3",
-			s.options.Installation, key.Namespace, key.Digest).Scan(into)
+		err := s.pool.QueryRow(asQuery(ctx), "select "+columns+" from blobs where installation = $1 and namespace = $2 and digest = $3",
+			s.options.Installation, key.Namespace, key.Digest).Scan(into...)
 		if errors.Is(err, pgx.ErrNoRows) {
 			return model.Errorf(model.StateError, model.ClassTransient, "%s %w; create its Artifact again", key.Digest, state.ErrNoBlob)
 		}

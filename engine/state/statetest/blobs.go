@@ -14,7 +14,7 @@ const twoBlobs = 2 * state.MinBlobCharge
 
 func putBlob(t testing.TB, s state.Blobs, namespace, data string) state.BlobKey {
 	t.Helper()
-	digest, err := s.PutBlob(t.Context(), namespace, []byte(data), twoBlobs)
+	digest, err := s.PutBlob(t.Context(), namespace, state.Blob{Data: []byte(data), Tree: []byte(data), TreeSize: int64(len(data))}, twoBlobs)
 	wantKind(t, "a blob within the quota", err, "")
 	return state.BlobKey{Namespace: namespace, Digest: digest}
 }
@@ -26,10 +26,10 @@ func wantBlob(t testing.TB, why string, s state.Blobs, key state.BlobKey, want s
 	if want == "" {
 		wantErr = state.ErrNoBlob
 	}
-	data, err := s.Blob(t.Context(), key)
+	blob, err := s.Blob(t.Context(), key)
 	size, sizeErr := s.BlobSize(t.Context(), key)
-	if string(data) != want || size != int64(len(want)) || !errors.Is(err, wantErr) || !errors.Is(sizeErr, wantErr) {
-		t.Errorf("%s: got %q (%v) of size %d (%v), want %q", why, data, err, size, sizeErr, want)
+	if string(blob.Data) != want || string(blob.Tree) != want || size != 3*int64(len(want)) || !errors.Is(err, wantErr) || !errors.Is(sizeErr, wantErr) {
+		t.Errorf("%s: got %q (%v) of size %d (%v), want %q", why, blob.Data, err, size, sizeErr, want)
 	}
 }
 
@@ -57,7 +57,7 @@ func testBlobQuota(t testing.TB, fresh NewDatabase) {
 	var refused atomic.Int32
 	for i := range byte(8) {
 		writers.Go(func() {
-			if _, err := s.PutBlob(t.Context(), "a", []byte{i}, twoBlobs); errors.Is(err, state.ErrBlobQuota) {
+			if _, err := s.PutBlob(t.Context(), "a", state.Blob{Data: []byte{i}}, twoBlobs); errors.Is(err, state.ErrBlobQuota) {
 				refused.Add(1)
 			}
 		})
