@@ -10,11 +10,12 @@ const (
 	ConditionPolicyViolated   = "PolicyViolated"
 	ConditionLocked           = "Locked"
 	ConditionSuspended        = "Suspended"
+	ConditionHeld             = "Held"
 )
 
 // AbnormalConditions lists the condition types that are present only while they are true.
 func AbnormalConditions() []string {
-	return []string{ConditionReconciling, ConditionStalled, ConditionApprovalRequired, ConditionPolicyViolated, ConditionLocked, ConditionSuspended}
+	return []string{ConditionReconciling, ConditionStalled, ConditionApprovalRequired, ConditionPolicyViolated, ConditionLocked, ConditionSuspended, ConditionHeld}
 }
 
 // Reasons of the conditions.
@@ -71,6 +72,8 @@ const (
 	// ReasonStateElsewhere: resources of an earlier Stack of this name, which vanished
 	// without its finalizer, are still recorded, or another installation has this namespace and name.
 	ReasonStateElsewhere = "StateElsewhere"
+	// ReasonHeld: the Stack is held at an earlier artifact by request.
+	ReasonHeld = "Held"
 	// ReasonSuspended: spec.suspend is set.
 	ReasonSuspended = "Suspended"
 	// ReasonDestroying: the Stack is being deleted and its resources with it.
@@ -98,6 +101,8 @@ const (
 	EventPurgeRefused = "PurgeRefused"
 	// EventOrphans: the answer to a request to list the orphaned partitions.
 	EventOrphans = "Orphans"
+	// EventHoldEnded: the Stack follows its source again; the note says why.
+	EventHoldEnded = "HoldEnded"
 	// EventUnlocked: the lock was released by request.
 	EventUnlocked = "Unlocked"
 	// EventTakenOver: the lock was taken over from a run that never released it; the note describes

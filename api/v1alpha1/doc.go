@@ -11,6 +11,8 @@
 //   - stack_status.go: its status
 //   - progress.go: the progress of a run
 //   - history.go: past runs
+//   - hold.go: a hold at an earlier artifact
+//   - artifact.go: the kind Artifact
 //   - conditions.go: conditions, reasons and labels
 //   - requests.go: request annotations
 //   - register.go: the scheme

@@ -35,6 +35,7 @@ const (
 	RequestUnlock    = "Unlock"
 	RequestPurge     = "Purge"
 	RequestOrphan    = "Orphan"
+	RequestHold      = "Hold"
 )
 
 // Annotations by which people and tools ask something of a Stack (operator.md 1.4).
@@ -52,6 +53,9 @@ const (
 	// AnnotationUnlock releases the lock that is held under the epoch it names. The run that
 	// held it can record nothing more.
 	AnnotationUnlock = "atlantide.io/unlock"
+	// AnnotationHold returns a Stack to an artifact of its history. Its value is a JSON object with
+	// artifactDigest and reason, and optionally until and token. Removing it ends the hold.
+	AnnotationHold = "atlantide.io/hold"
 	// AnnotationOrphan makes a deletion keep the resources, whatever spec.deletion.policy says.
 	// Its value must be the Stack's UID, so that a copy of the annotation has no effect.
 	AnnotationOrphan = "atlantide.io/orphan"

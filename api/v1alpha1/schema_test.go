@@ -20,6 +20,8 @@ const head = "apiVersion: atlantide.io/v1alpha1\nkind: Stack\nmetadata: {generat
 
 const inlineSource = "  source: {inline: {entrypoint: a.py, files: {a.py: ''}}}\n"
 
+const artifactSource = "  source: {artifactRef: {name: a}}\n"
+
 // Every rule of the schema, by what a real API server answers to a strict apply.
 func TestSchema(t *testing.T) {
 	c, err := client.New(devenv.Cluster(t).RESTConfig, client.Options{})
@@ -46,11 +48,15 @@ func TestSchema(t *testing.T) {
 			"  timeout: 30s\n  onFailure: Halt\n  parallelism: 64\n  serviceAccountName: deployer\n" +
 			"  secrets: {provider: Kubernetes, defaultSecret: app, refs: [{name: any/name/at all, secretKeyRef: {name: db.prod, key: pass_word.1}}]}\n", ""},
 		{"a ConfigMap", "  source: {configMapRef: {name: c, entrypoint: a.py}}\n", ""},
+		{"an Artifact", artifactSource + "  environments: [dev]\n  providers: [{provider: aws, region: eu-north-1}]\n", ""},
+		{"inputs for an Artifact", artifactSource + "  inputs: {a: 1}\n", "spec.inputs is not allowed with"},
+		{"tags for an Artifact", artifactSource + "  providers: [{provider: aws, defaultTags: {a: b}}]\n", "defaultTags is not allowed with"},
+		{"an empty list that would select every environment", inlineSource + "  environments: []\n", "should have at least 1 items"},
 		{"no source", "  suspend: true\n", "spec.source: Required value"},
 		{"a path that leaves the source", "  source: {sourceRef: {kind: Bucket, name: a, path: a/../.., entrypoint: a.py}}\n", "path must be relative"},
 		{"an absolute entrypoint", "  source: {sourceRef: {kind: Bucket, name: a, entrypoint: /a.py}}\n", "entrypoint must be relative"},
 		{"a kind that is no Flux source", "  source: {sourceRef: {kind: Secret, name: a, entrypoint: a.py}}\n", "Unsupported value"},
-		{"an empty source", "  source: {}\n", "spec.source must have exactly one of inline, configMapRef and sourceRef"},
+		{"an empty source", "  source: {}\n", "spec.source must have exactly one of inline, configMapRef, sourceRef and artifactRef"},
 		{"two sources", "  source: {inline: {entrypoint: a, files: {a: ''}}, configMapRef: {name: c, entrypoint: a}}\n", "spec.source must have exactly one of"},
 		{"an entrypoint that is no file", "  source: {inline: {entrypoint: b, files: {a: ''}}}\n", "entrypoint must be one of the names"},
 		{"a file name with a slash", "  source: {inline: {entrypoint: a/b, files: {a/b: ''}}}\n", "a name in spec.source.inline.files must consist of"},

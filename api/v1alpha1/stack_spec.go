@@ -7,10 +7,22 @@ import (
 
 // StackSpec defines the source of a Stack and how changes are applied. The operator never writes to
 // it.
+// +kubebuilder:validation:XValidation:rule="!has(self.source.artifactRef) || !has(self.inputs)",message="spec.inputs is not allowed with spec.source.artifactRef; inputs are fixed when an artifact is built"
+// +kubebuilder:validation:XValidation:rule="!has(self.source.artifactRef) || !has(self.providers) || self.providers.all(p, !has(p.defaultTags))",message="defaultTags is not allowed with spec.source.artifactRef; tags are fixed when an artifact is built"
 type StackSpec struct {
 	// Source is where the configuration comes from.
 	// +required
 	Source StackSource `json:"source"`
+
+	// Environments are those of the configuration that this Stack deploys. Resources of the others are
+	// neither changed nor deleted. Absent means all that are declared, or that the Artifact was built with.
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=63
+	Environments []string `json:"environments,omitempty"`
 
 	// Inputs are the values of the configuration's input() calls, by name, with their
 	// JSON type; at most 64 KiB. Absent means that every input has a default.
@@ -218,7 +230,7 @@ type SecretKeyRef struct {
 }
 
 // StackSource is the location of the configuration. Exactly one field must be set.
-// +kubebuilder:validation:XValidation:rule="[has(self.inline), has(self.configMapRef), has(self.sourceRef)].exists_one(given, given)",message="spec.source must have exactly one of inline, configMapRef and sourceRef"
+// +kubebuilder:validation:XValidation:rule="[has(self.inline), has(self.configMapRef), has(self.sourceRef), has(self.artifactRef)].exists_one(given, given)",message="spec.source must have exactly one of inline, configMapRef, sourceRef and artifactRef"
 type StackSource struct {
 	// Inline holds the configuration in the Stack itself.
 	// +optional
@@ -231,6 +243,10 @@ type StackSource struct {
 	// SourceRef takes the configuration from a Flux source.
 	// +optional
 	SourceRef *FluxSource `json:"sourceRef,omitempty"`
+
+	// ArtifactRef deploys an Artifact of the Stack's namespace. Nothing is evaluated.
+	// +optional
+	ArtifactRef *LocalReference `json:"artifactRef,omitempty"`
 }
 
 // InlineSource is a folder of files as text.

@@ -13,7 +13,7 @@ type StackStatus struct {
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
 	// Conditions follow kstatus: Ready; Reconciling, Stalled, ApprovalRequired,
-	// PolicyViolated, Locked and Suspended are present only while they are true.
+	// PolicyViolated, Locked, Suspended and Held are present only while they are true.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -56,6 +56,10 @@ type StackStatus struct {
 	// Artifact is the configuration that was last evaluated.
 	// +optional
 	Artifact *StackArtifact `json:"artifact,omitempty"`
+
+	// Hold is present while the Stack is held at an earlier artifact.
+	// +optional
+	Hold *StackHold `json:"hold,omitempty"`
 
 	// Plan is the current plan, or the last one that was applied.
 	// +optional
@@ -111,8 +115,8 @@ type StackArtifact struct {
 	IRDigest string `json:"irDigest"`
 	// Short is the first 12 hex digits of IRDigest.
 	Short string `json:"short"`
-	// Revision is the revision that a Flux source reports, or else the digest of the source's
-	// files and entrypoint.
+	// Revision is the revision that a Flux source reports, the digest of an Artifact, or else the
+	// digest of the source's files and entrypoint.
 	Revision string `json:"revision"`
 }
 
@@ -165,6 +169,12 @@ type StackApplied struct {
 	PlanDigest  string      `json:"planDigest"`
 	Time        metav1.Time `json:"time"`
 	StateSerial int64       `json:"stateSerial"`
+	// Revision is the digest of the Artifact. It is absent for other sources.
+	// +optional
+	Revision string `json:"revision,omitempty"`
+	// Environments is what spec.environments selected from that Artifact.
+	// +optional
+	Environments []string `json:"environments,omitempty"`
 }
 
 // StackState summarizes the recorded resources.

@@ -33,6 +33,21 @@ rules:
 - apiGroups:
   - atlantide.io
   resources:
+  - artifacts
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - atlantide.io
+  resources:
+  - artifacts/status
+  - stacks/status
+  verbs:
+  - patch
+- apiGroups:
+  - atlantide.io
+  resources:
   - stacks
   verbs:
   - get
@@ -45,12 +60,6 @@ rules:
   - stacks/finalizers
   verbs:
   - update
-- apiGroups:
-  - atlantide.io
-  resources:
-  - stacks/status
-  verbs:
-  - patch
 - apiGroups:
   - events.k8s.io
   resources:

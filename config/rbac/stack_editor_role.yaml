@@ -10,8 +10,8 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
 - apiGroups: [atlantide.io]
-  resources: [stacks]
+  resources: [stacks, artifacts]
   verbs: [create, delete, deletecollection, get, list, patch, update, watch]
 - apiGroups: [atlantide.io]
-  resources: [stacks/status]
+  resources: [stacks/status, artifacts/status]
   verbs: [get]

@@ -8,5 +8,5 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [atlantide.io]
-  resources: [stacks, stacks/status]
+  resources: [stacks, stacks/status, artifacts, artifacts/status]
   verbs: [get, list, watch]

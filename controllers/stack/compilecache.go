@@ -26,9 +26,9 @@ type compileKey [sha256.Size]byte
 
 // newCompileKey hashes the inputs and limits of an evaluation. Length prefixes make the encoding
 // unambiguous.
-func newCompileKey(uid types.UID, revision string, inputs []byte, tags map[string]string, limits ...int64) compileKey {
+func newCompileKey(uid types.UID, revision string, inputs []byte, envs []string, tags map[string]string, limits ...int64) compileKey {
 	var bytes []byte
-	for _, part := range []string{string(uid), revision, string(inputs), fmt.Sprintf("%q", tags)} { // fmt sorts the keys
+	for _, part := range []string{string(uid), revision, string(inputs), fmt.Sprintf("%q %q", envs, tags)} { // fmt sorts the keys
 		bytes = append(binary.BigEndian.AppendUint64(bytes, uint64(len(part))), part...)
 	}
 	for _, limit := range limits {

@@ -91,15 +91,16 @@ func TestCompileKey(t *testing.T) {
 		reason string
 		is     compileKey
 	}{
-		{"as it is", newCompileKey("uid", "digest", []byte("{}"), nil, 1, 2)},
-		{"another Stack", newCompileKey("uid2", "digest", []byte("{}"), nil, 1, 2)},
-		{"another source", newCompileKey("uid", "digest2", []byte("{}"), nil, 1, 2)},
-		{"other inputs", newCompileKey("uid", "digest", []byte("{ }"), nil, 1, 2)},
-		{"no inputs", newCompileKey("uid", "digest", nil, nil, 1, 2)},
-		{"default tags", newCompileKey("uid", "digest", []byte("{}"), map[string]string{"a": "b"}, 1, 2)},
-		{"other limits", newCompileKey("uid", "digest", []byte("{}"), nil, 1, 3)},
-		{"limits the other way round", newCompileKey("uid", "digest", []byte("{}"), nil, 2, 1)},
-		{"the border moved", newCompileKey("uidd", "igest", []byte("{}"), nil, 1, 2)},
+		{"as it is", newCompileKey("uid", "digest", []byte("{}"), nil, nil, 1, 2)},
+		{"another Stack", newCompileKey("uid2", "digest", []byte("{}"), nil, nil, 1, 2)},
+		{"another source", newCompileKey("uid", "digest2", []byte("{}"), nil, nil, 1, 2)},
+		{"other inputs", newCompileKey("uid", "digest", []byte("{ }"), nil, nil, 1, 2)},
+		{"no inputs", newCompileKey("uid", "digest", nil, nil, nil, 1, 2)},
+		{"default tags", newCompileKey("uid", "digest", []byte("{}"), nil, map[string]string{"a": "b"}, 1, 2)},
+		{"an environment", newCompileKey("uid", "digest", []byte("{}"), []string{"dev"}, nil, 1, 2)},
+		{"other limits", newCompileKey("uid", "digest", []byte("{}"), nil, nil, 1, 3)},
+		{"limits the other way round", newCompileKey("uid", "digest", []byte("{}"), nil, nil, 2, 1)},
+		{"the border moved", newCompileKey("uidd", "igest", []byte("{}"), nil, nil, 1, 2)},
 	} {
 		if same, ok := of[c.is]; ok {
 			t.Errorf("%s is the same as %s", c.reason, same)

@@ -6,6 +6,7 @@
 //
 // Wiring:
 //   - setup.go: Config and Setup, the entry point for the manager
+//   - shared.go: the limits and clients that the Artifact controller uses too
 //   - watch.go: watches and indexes
 //   - queue.go: which events enqueue a Stack, and at which priority
 //   - metrics.go: counters of the operator's work
@@ -20,6 +21,8 @@
 //   - partition.go: binding a Stack to its state partition; the heartbeat
 //   - versionvector.go: reading the inputs that a plan depends on
 //   - planning.go: compiling, planning and recording the plan
+//   - artifact.go: loading an Artifact; where the changes of its plan come from
+//   - hold.go: holding a Stack at an earlier artifact
 //   - planview.go: publishing the plan's ConfigMap
 //   - policy.go: plans that a policy blocks
 //   - approval.go: when a plan needs an approval, and when one counts

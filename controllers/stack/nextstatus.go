@@ -92,7 +92,7 @@ func nextStatus(was v1alpha1.StackStatus, stack *v1alpha1.Stack, f findings, o o
 	if stack.Spec.Suspend {
 		o.abnormal = append(slices.Clip(o.abnormal), suspension())
 	}
-	conditions(&next, stack.Generation, o, now)
+	conditions(&next, stack.Generation, o.withHold(next.Hold), now)
 	next.Failure = retry.Count(next.Failure, o.failed, o.requeue, o.delay, now)
 	o.waitsFor.Reason = cmp.Or(o.waitsFor.Reason, o.reason)
 	next.WaitingFor = waitingFor(next.WaitingFor, o.waitsFor, now)

@@ -17,6 +17,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/source"
+	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/safetext"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -215,7 +216,7 @@ func reasonOf(err error, at stage) (reason string, kind model.Kind) {
 	if errors.Is(err, source.ErrMissing) || errors.Is(err, source.ErrUnavailable) {
 		return v1alpha1.ReasonInputUnavailable, kind
 	}
-	if _, ok := errors.AsType[source.InvalidError](err); ok || errors.Is(err, credentials.ErrEndpoint) {
+	if _, ok := errors.AsType[source.InvalidError](err); ok || errors.Is(err, credentials.ErrEndpoint) || errors.Is(err, ir.ErrEnvironments) {
 		return v1alpha1.ReasonInputInvalid, kind
 	}
 	switch kind {

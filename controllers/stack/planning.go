@@ -92,7 +92,7 @@ func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) 
 	if sc.config.compiled != nil && sc.config.compiled.revision == from.Digest {
 		return sc.config.compiled.compilation, sc.config.compiled.err
 	}
-	inputs, err := source.Inputs(sc.stack)
+	inputs, err := source.Inputs(sc.stack.Spec.Inputs)
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +100,7 @@ func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) 
 	if sc.stack.Spec.Inputs != nil {
 		given = sc.stack.Spec.Inputs.Raw
 	}
-	of := newCompileKey(sc.stack.UID, from.Digest, given, credentials.DefaultTags(&sc.stack.Spec), r.Fuel, r.Memory, maxNodes)
+	of := newCompileKey(sc.stack.UID, from.Digest, given, sc.stack.Spec.Environments, credentials.DefaultTags(&sc.stack.Spec), r.Fuel, r.Memory, maxNodes)
 	c := r.compilations.get(sc.key(), of)
 	if c == nil {
 		files, err := from.Load(ctx, func(total int64) error { return sc.memory.set(ctx, sc, forFiles, total) })
@@ -145,6 +145,9 @@ func (r *Reconciler) evaluate(ctx context.Context, sc *scope, from *source.Tree,
 		return nil, model.Errorf(model.AtlantideError, model.ClassTransient, "the evaluation was not begun: %w", err)
 	}
 	defer leave()
+	if files.Artifact != nil {
+		return r.loadArtifact(ctx, sc, files)
+	}
 	r.Metrics.Compiles.Inc()
 	// Bytecode caches need not be removed: nothing reads them.
 	if _, err := engine.CheckComponents(ctx, files.FS); err != nil {
@@ -159,7 +162,7 @@ func (r *Reconciler) evaluate(ctx context.Context, sc *scope, from *source.Tree,
 		compilation, err := r.Engine.Compile(ctx,
 			engine.Source{Filename: from.Entrypoint, Text: files.Text},
 			engine.CompileOptions{
-				Inputs: inputs, DefaultTags: credentials.DefaultTags(&sc.stack.Spec),
+				Inputs: inputs, Envs: sc.stack.Spec.Environments, DefaultTags: credentials.DefaultTags(&sc.stack.Spec),
 				Fuel: r.Fuel, Memory: memory, MaxNodes: maxNodes, Source: files.FS,
 			})
 		if memory == most || !errors.Is(err, model.ErrEvaluationMemory) {
@@ -286,7 +289,7 @@ func (r *Reconciler) idle(ctx context.Context, sc *scope, pl *planned, record *s
 	if record.Status == state.PlanApplied && record.ChangesetDigest == waited {
 		// The plan was applied, but the operator died before it wrote status.
 		sc.found.plan = planStatus(record, v1alpha1.PlanApplied)
-		sc.found.lastApplied = appliedStatus(record, metav1.NewTime(record.Updated), sc.found.state.Serial)
+		sc.found.lastApplied = appliedStatus(&sc.stack.Spec, record, metav1.NewTime(record.Updated), sc.found.state.Serial)
 		return o
 	}
 	sc.found.idle = !sc.view.retry
@@ -330,10 +333,14 @@ func planStatus(record *state.PlanRecord, decision v1alpha1.PlanDecision) *v1alp
 	}
 }
 
-func appliedStatus(record *state.PlanRecord, at metav1.Time, serial int64) *v1alpha1.StackApplied {
-	return &v1alpha1.StackApplied{
+func appliedStatus(spec *v1alpha1.StackSpec, record *state.PlanRecord, at metav1.Time, serial int64) *v1alpha1.StackApplied {
+	applied := &v1alpha1.StackApplied{
 		IRDigest: record.Head.ArtifactDigest, PlanDigest: record.ChangesetDigest, Time: at.Rfc3339Copy(), StateSerial: serial,
 	}
+	if spec.Source.ArtifactRef != nil {
+		applied.Revision, applied.Environments = record.Head.Revision, spec.Environments
+	}
+	return applied
 }
 
 func artifactOf(head state.Head) v1alpha1.StackArtifact {

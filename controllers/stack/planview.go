@@ -20,6 +20,7 @@ import (
 // publishView publishes the plan view, and leaves in sc.view.err why it could not. A ConfigMap that is in
 // the way is reported once; any other failure is tried again.
 func (r *Reconciler) publishView(ctx context.Context, sc *scope, view planview.View) {
+	view.Origin = sc.originOf(view.Plan)
 	sc.view.err = r.Views.Publish(ctx, sc.stack, view)
 	switch {
 	case sc.view.err == nil:

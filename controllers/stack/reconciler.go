@@ -33,6 +33,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/lease"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
+	enginesecrets "github.com/atlantide-org/atlantide-operator/engine/secrets"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
@@ -103,6 +104,7 @@ type Reconciler struct {
 // Engine is the part of the engine's façade that a reconcile uses.
 type Engine interface {
 	Compile(ctx context.Context, source engine.Source, options engine.CompileOptions) (*ir.Compilation, error)
+	LoadArtifact(data []byte, options engine.ArtifactOptions) (*ir.Compilation, error)
 	Plan(ctx context.Context, request engine.PlanRequest) (*plan.Plan, error)
 	Apply(ctx context.Context, request engine.ApplyRequest) (*engine.Result, error)
 	PlanDestroy(ctx context.Context, request engine.PlanDestroyRequest) (*plan.Plan, error)
@@ -128,6 +130,8 @@ type Leases interface {
 type Secrets interface {
 	// Open starts the secrets session of one reconcile.
 	Open(ctx context.Context, stack *v1alpha1.Stack, partition string) (*secrets.Session, error)
+	// ReadSecretAs reads a Secret as a service account of its namespace.
+	ReadSecretAs(ctx context.Context, namespace, account, name, wantedKey string) (map[string]enginesecrets.Text, error)
 	// Check reads the operator's keys and reports whether they are usable.
 	Check(ctx context.Context) error
 }
@@ -220,6 +224,10 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	}
 	// Add the finalizer before creating anything, or a deletion could leak resources.
 	if err := r.addFinalizer(ctx, sc); err != nil {
+		return patchFailed(err, stagePlan)
+	}
+	// A hold decides which artifact the source yields.
+	if err := r.settleHold(ctx, sc); err != nil {
 		return patchFailed(err, stagePlan)
 	}
 	// A suspended Stack does no new work.

@@ -36,6 +36,11 @@ func (r *Reconciler) requestTable() request.Table[*scope] {
 			Echoed: func(sc *scope, token string) bool { return token == sc.stack.Status.LastHandledPurge },
 		},
 		{
+			Name: v1alpha1.RequestHold, Annotations: []string{v1alpha1.AnnotationHold}, Class: fairqueue.Edit,
+			Guard:  func(sc *scope) bool { return sc.stack.DeletionTimestamp.IsZero() && sc.active == nil },
+			Handle: request.Parsed(parseHold, r.hold),
+		},
+		{
 			Name: v1alpha1.RequestApprove, Annotations: []string{v1alpha1.AnnotationApprove}, Class: fairqueue.Edit,
 			Token: approvalToken,
 			Echoed: func(sc *scope, token string) bool {

@@ -62,7 +62,7 @@ func (r *Reconciler) runApply(ctx context.Context, run *run, limit int64) outcom
 		return run.failed(err, stageRun, result)
 	}
 	sc.found.plan = planStatus(record, v1alpha1.PlanApplied)
-	sc.found.lastApplied = appliedStatus(record, metav1.NewTime(r.Now()), sc.found.state.Serial)
+	sc.found.lastApplied = appliedStatus(&sc.stack.Spec, record, metav1.NewTime(r.Now()), sc.found.state.Serial)
 	r.reportLeaks(sc, result)
 	return r.runSucceeded(ctx, run, result)
 }

@@ -99,7 +99,7 @@ func Setup(mgr ctrl.Manager, c Config) (*Reconciler, error) {
 	r := New(Reconciler{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Events: mgr.GetEventRecorder(reporter),
 		Installation: c.Installation, Engine: c.Engine, Store: c.State, Leases: leases, LeaseTTL: cmp.Or(c.Locks.TTL, lease.DefaultTTL),
-		Sources: source.Resolver{Flux: source.NewFlux(mgr.GetCache(), mgr.GetAPIReader(), c.Flux)},
+		Sources: source.Resolver{Flux: source.NewFlux(mgr.GetCache(), mgr.GetAPIReader(), c.Flux), Blobs: c.State},
 		Views:   &planview.Publisher{Client: mgr.GetClient(), Live: mgr.GetAPIReader()},
 		Secrets: sessions, Credentials: credentials.Broker{Cluster: sessions, Limits: c.AWS}, RunSlots: c.RunSlots, Clock: c.Clock,
 		Folders: c.Folders, Retention: c.Retention, RunRetention: c.RunRetention,

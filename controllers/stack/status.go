@@ -78,7 +78,7 @@ func (r *Reconciler) delayAfter(sc *scope, o outcome) time.Duration {
 	if after > retry.SoonDelay {
 		after = r.Jitter(after)
 	}
-	return max(after, o.failed.MinDelay())
+	return max(beforeHoldEnds(after, sc.stack, r.Now()), o.failed.MinDelay())
 }
 
 // forget drops all in-process state of a deleted Stack.

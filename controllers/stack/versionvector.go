@@ -12,7 +12,7 @@ import (
 // resolve reads and compiles what a Stack declares, and notes each input in the version
 // vector of the reconcile. An input that can change without the Stack belongs in reread too.
 func (r *Reconciler) resolve(ctx context.Context, sc *scope) (*ir.Compilation, error) {
-	from, err := r.Sources.Of(sc.stack.Namespace, sc.stack.Spec.Source)
+	from, err := r.Sources.OfStack(sc.stack)
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ const (
 // them, such as the artifact, is left as it is, and so is the serial, which a run moves itself.
 func (r *Reconciler) reread(ctx context.Context, stack *v1alpha1.Stack, v version.Vector, where freshness) (version.Vector, error) {
 	v = withStack(v, stack)
-	from, err := r.Sources.Of(stack.Namespace, stack.Spec.Source)
+	from, err := r.Sources.OfStack(stack)
 	if err != nil {
 		return v, err
 	}

@@ -9,11 +9,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
@@ -55,6 +57,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options controller.Optio
 		WatchesRawSource(r.runner).
 		WatchesRawSource(r.Sources.Flux.Events(r.stacksOf)).
 		Watches(&v1alpha1.Stack{}, r.stackEvents()).
+		// In full, because the fast path reads Artifacts from the same cache.
+		Watches(&v1alpha1.Artifact{}, handler.EnqueueRequestsFromMapFunc(r.stacksOfArtifact), builder.WithPredicates(predicate.Funcs{UpdateFunc: artifactChanged})).
 		WatchesMetadata(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(r.Views.WaitingOn))
 	for _, kind := range source.WatchedKinds() {
 		watched := &metav1.PartialObjectMetadata{}

@@ -176,6 +176,18 @@ spec:
                     - Destroy
                     type: string
                 type: object
+              environments:
+                description: |-
+                  Environments are those of the configuration that this Stack deploys. Resources of the others are
+                  neither changed nor deleted. Absent means all that are declared, or that the Artifact was built with.
+                items:
+                  maxLength: 63
+                  minLength: 1
+                  type: string
+                maxItems: 32
+                minItems: 1
+                type: array
+                x-kubernetes-list-type: set
               history:
                 description: History says how many past runs status shows. Absent
                   means 10.
@@ -483,6 +495,18 @@ spec:
               source:
                 description: Source is where the configuration comes from.
                 properties:
+                  artifactRef:
+                    description: ArtifactRef deploys an Artifact of the Stack's namespace.
+                      Nothing is evaluated.
+                    properties:
+                      name:
+                        description: Name of the object.
+                        maxLength: 253
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                    required:
+                    - name
+                    type: object
                   configMapRef:
                     description: ConfigMapRef takes the configuration from a ConfigMap
                       of the Stack's namespace.
@@ -590,10 +614,10 @@ spec:
                     type: object
                 type: object
                 x-kubernetes-validations:
-                - message: spec.source must have exactly one of inline, configMapRef
-                    and sourceRef
-                  rule: '[has(self.inline), has(self.configMapRef), has(self.sourceRef)].exists_one(given,
-                    given)'
+                - message: spec.source must have exactly one of inline, configMapRef,
+                    sourceRef and artifactRef
+                  rule: '[has(self.inline), has(self.configMapRef), has(self.sourceRef),
+                    has(self.artifactRef)].exists_one(given, given)'
               suspend:
                 description: |-
                   Suspend stops new work; a run in progress ends at its next checkpoint. Deletion proceeds under
@@ -612,6 +636,14 @@ spec:
             required:
             - source
             type: object
+            x-kubernetes-validations:
+            - message: spec.inputs is not allowed with spec.source.artifactRef; inputs
+                are fixed when an artifact is built
+              rule: '!has(self.source.artifactRef) || !has(self.inputs)'
+            - message: defaultTags is not allowed with spec.source.artifactRef; tags
+                are fixed when an artifact is built
+              rule: '!has(self.source.artifactRef) || !has(self.providers) || self.providers.all(p,
+                !has(p.defaultTags))'
           status:
             description: |-
               StackStatus holds counts, digests and short messages; plans and state live in the
@@ -627,8 +659,8 @@ spec:
                     type: string
                   revision:
                     description: |-
-                      Revision is the revision that a Flux source reports, or else the digest of the source's
-                      files and entrypoint.
+                      Revision is the revision that a Flux source reports, the digest of an Artifact, or else the
+                      digest of the source's files and entrypoint.
                     type: string
                   short:
                     description: Short is the first 12 hex digits of IRDigest.
@@ -646,7 +678,7 @@ spec:
               conditions:
                 description: |-
                   Conditions follow kstatus: Ready; Reconciling, Stalled, ApprovalRequired,
-                  PolicyViolated, Locked and Suspended are present only while they are true.
+                  PolicyViolated, Locked, Suspended and Held are present only while they are true.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -808,12 +840,47 @@ spec:
                 maxItems: 15
                 type: array
                 x-kubernetes-list-type: atomic
+              hold:
+                description: Hold is present while the Stack is held at an earlier
+                  artifact.
+                properties:
+                  digest:
+                    description: Digest is that of the artifact that the Stack is
+                      held at.
+                    type: string
+                  left:
+                    description: Left is the digest of the artifact that the Stack
+                      left. The hold ends when its source yields another.
+                    type: string
+                  reason:
+                    description: Reason is the one that the request gave.
+                    type: string
+                  until:
+                    description: Until is when the hold ends. Absent means that it
+                      does not expire.
+                    format: date-time
+                    type: string
+                required:
+                - digest
+                - left
+                - reason
+                type: object
               lastApplied:
                 description: LastApplied is what the last successful run applied.
                 properties:
+                  environments:
+                    description: Environments is what spec.environments selected from
+                      that Artifact.
+                    items:
+                      type: string
+                    type: array
                   irDigest:
                     type: string
                   planDigest:
+                    type: string
+                  revision:
+                    description: Revision is the digest of the Artifact. It is absent
+                      for other sources.
                     type: string
                   stateSerial:
                     format: int64

@@ -28,7 +28,9 @@ func contents(stack string, v View, values plan.Disclosure) ([]map[string]string
 			KeyPayload: `{"digest":null}`,
 		}}, nil
 	}
-	texts := v.Plan.TextPages(plan.TextOptions{Public: values, MaxBytes: maxText - trailerBytes})
+	origins := v.origins()
+	texts := v.Plan.TextPages(plan.TextOptions{Public: values, MaxBytes: maxText - trailerBytes - len(origins)})
+	texts[0] += origins
 	payloads, err := payloadPages(stack, v, values)
 	if err != nil {
 		return nil, err
@@ -60,7 +62,7 @@ func payloadPages(stack string, v View, values plan.Disclosure) ([]string, error
 		return nil, err
 	}
 	var pages []string
-	changes, item := v.Plan.ByRisk(), (*plan.Change).Payload
+	changes, item := v.Plan.ByRisk(), v.payloadOf
 	for {
 		document["digest"] = v.Digest
 		n, err := fill(document, "changes", changes, item, maxPayload)

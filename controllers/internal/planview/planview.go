@@ -43,6 +43,8 @@ type View struct {
 	Report      *apply.Report // nil before the run
 	Failed      string        // why the run failed; "" when it did not
 	FailedNodes []string
+	// Origin, if set, says where a change comes from, in text that is safe to show.
+	Origin func(*plan.Change) string
 }
 
 // Publisher writes views. It is safe for concurrent use on different Stacks.

@@ -149,6 +149,12 @@ func (t Table[S]) Handle(ctx context.Context, s S, set Set, echoes []v1alpha1.Re
 	return answers, unfinished
 }
 
+// Unanswered reports whether a request of a kind has neither an echo nor one of the new answers.
+func Unanswered(kind string, set Set, echoes []v1alpha1.RequestEcho, answers []Answer) bool {
+	r, asked := set[kind]
+	return asked && echoed(echoes, kind) != r.Token && !slices.ContainsFunc(answers, func(a Answer) bool { return a.Kind == kind })
+}
+
 // Echo returns status.requests with the answers in it. It may modify echoes.
 func Echo(echoes []v1alpha1.RequestEcho, answers []Answer, now time.Time) []v1alpha1.RequestEcho {
 	for _, a := range answers {

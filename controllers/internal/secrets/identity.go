@@ -19,7 +19,12 @@ const tokenLifetime = 10 * time.Minute
 // ReadSecret returns the data of a Secret of the Stack's namespace, read as the Stack's service
 // account. Unlike a Session it caches nothing. wantedKey is only named in errors.
 func (s *Sessions) ReadSecret(ctx context.Context, stack *v1alpha1.Stack, name, wantedKey string) (map[string]secrets.Text, error) {
-	return newReader(s.config, s.own, stack).read(ctx, secretKey{secret: name, key: wantedKey})
+	return s.ReadSecretAs(ctx, stack.Namespace, stack.Spec.ServiceAccountName, name, wantedKey)
+}
+
+// ReadSecretAs is ReadSecret for any service account of the Secret's namespace; "" is DefaultAccount.
+func (s *Sessions) ReadSecretAs(ctx context.Context, namespace, account, name, wantedKey string) (map[string]secrets.Text, error) {
+	return newAccountReader(s.config, s.own, namespace, account).read(ctx, secretKey{secret: name, key: wantedKey})
 }
 
 // RequestToken returns a new token for a service account of the Stack's namespace. It is requested

@@ -44,7 +44,13 @@ type cachedSecret struct {
 }
 
 func newReader(config *rest.Config, own corev1.ServiceAccountsGetter, stack *v1alpha1.Stack) *reader {
-	k := &reader{namespace: stack.Namespace, account: stack.Spec.ServiceAccountName, spec: stack.Spec.Secrets, seen: map[string]*cachedSecret{}}
+	k := newAccountReader(config, own, stack.Namespace, stack.Spec.ServiceAccountName)
+	k.spec = stack.Spec.Secrets
+	return k
+}
+
+func newAccountReader(config *rest.Config, own corev1.ServiceAccountsGetter, namespace, account string) *reader {
+	k := &reader{namespace: namespace, account: account, seen: map[string]*cachedSecret{}}
 	k.accounts = own.ServiceAccounts(k.namespace)
 	if k.account == "" {
 		k.account = DefaultAccount

@@ -1,7 +1,8 @@
 package source
 
 import (
-	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
@@ -10,11 +11,11 @@ const MaxInputsBytes = 64 << 10
 
 // Inputs reads spec.inputs; nil without any. Handles are refused: an input is a value,
 // and a secret that passed through here would stand in the Stack in plain text.
-func Inputs(stack *v1alpha1.Stack) (map[string]any, error) {
-	if stack.Spec.Inputs == nil || len(stack.Spec.Inputs.Raw) == 0 {
+func Inputs(given *apiextensionsv1.JSON) (map[string]any, error) {
+	if given == nil || len(given.Raw) == 0 {
 		return nil, nil
 	}
-	raw := stack.Spec.Inputs.Raw
+	raw := given.Raw
 	if len(raw) > MaxInputsBytes {
 		return nil, invalid("spec.inputs holds %d bytes; at most %d are allowed", len(raw), MaxInputsBytes)
 	}

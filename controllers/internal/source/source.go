@@ -23,6 +23,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
 // Source is where a Stack's configuration comes from. A new kind implements it and is added to
@@ -45,7 +46,8 @@ type Source interface {
 
 // Resolver holds what the sources of one controller share.
 type Resolver struct {
-	Flux *Flux
+	Flux  *Flux
+	Blobs state.Blobs // the bytes of Artifacts
 }
 
 // Of returns the source that an object of a namespace declares, or an InvalidError.
@@ -64,13 +66,16 @@ func (r Resolver) Of(namespace string, declared v1alpha1.StackSource) (Source, e
 		}
 		named = append(named, from)
 	}
+	if ref := declared.ArtifactRef; ref != nil {
+		named = append(named, artifactSource{key: types.NamespacedName{Namespace: namespace, Name: ref.Name}, blobs: r.Blobs})
+	}
 	if len(named) != 1 {
-		return nil, invalid("spec.source must have exactly one of inline, configMapRef and sourceRef")
+		return nil, invalid("spec.source must have exactly one of inline, configMapRef, sourceRef and artifactRef")
 	}
 	return named[0], nil
 }
 
-// WatchedKinds lists the kinds of object that Watch can name, except those of Flux.Events.
+// WatchedKinds lists the kinds of object that Watch can name, except Artifacts and those of Flux.Events.
 func WatchedKinds() []schema.GroupVersionKind { return []schema.GroupVersionKind{configMapKind()} }
 
 // Object is an object of the cluster that a source reads.
@@ -105,6 +110,7 @@ type Reserve func(total int64) error
 type Files struct {
 	FS       fs.FS
 	Text     string // of the entrypoint
+	Artifact []byte // a compiled configuration, in place of Text; FS is nil if it reads no files
 	HeapSize int64  // bytes that stay in memory as long as FS does
 }
 

@@ -168,7 +168,7 @@ func TestInputs(t *testing.T) {
 		t.Run(c.reason, func(t *testing.T) {
 			stack := &v1alpha1.Stack{}
 			stack.Spec.Inputs = &apiextensionsv1.JSON{Raw: []byte(c.raw)}
-			_, err := Inputs(stack)
+			_, err := Inputs(stack.Spec.Inputs)
 			switch {
 			case c.want == "" && err != nil:
 				t.Fatal(err)
@@ -177,7 +177,7 @@ func TestInputs(t *testing.T) {
 			}
 		})
 	}
-	if inputs, err := Inputs(&v1alpha1.Stack{}); inputs != nil || err != nil {
+	if inputs, err := Inputs(nil); inputs != nil || err != nil {
 		t.Errorf("absent inputs read as %v, %v", inputs, err)
 	}
 }
