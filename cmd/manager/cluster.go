@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -39,7 +40,7 @@ func restConfig(o *options) (*rest.Config, error) {
 	return config, nil
 }
 
-// awaitCluster waits until the API server serves Stacks, and returns the installation id. It fails
+// awaitCluster waits until the API server serves our kinds, and returns the installation id. It fails
 // only on errors that waiting cannot fix.
 func awaitCluster(ctx context.Context, log logr.Logger, config *rest.Config, o *options) (installation string, err error) {
 	client, err := kubernetes.NewForConfig(config)
@@ -72,8 +73,14 @@ func awaitCluster(ctx context.Context, log logr.Logger, config *rest.Config, o *
 
 // probe checks everything that the operator needs from the cluster to start.
 func probe(ctx context.Context, client kubernetes.Interface, o *options) (installation string, err error) {
-	if _, err := client.Discovery().ServerResourcesForGroupVersion(v1alpha1.GroupVersion.String()); err != nil {
+	served, err := client.Discovery().ServerResourcesForGroupVersion(v1alpha1.GroupVersion.String())
+	if err != nil {
 		return "", fmt.Errorf("the API server does not serve %s: %w", v1alpha1.GroupVersion, err)
+	}
+	for _, name := range []string{"stacks", "artifacts"} {
+		if !slices.ContainsFunc(served.APIResources, func(r metav1.APIResource) bool { return r.Name == name }) {
+			return "", fmt.Errorf("the API server does not serve %s of %s; apply the CRDs of this release", name, v1alpha1.GroupVersion)
+		}
 	}
 	if o.installation != "" {
 		return o.installation, nil

@@ -13,6 +13,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/atlantide-org/atlantide-operator/controllers/artifact"
 	"github.com/atlantide-org/atlantide-operator/controllers/stack"
 	"github.com/atlantide-org/atlantide-operator/providers/aws/services"
 	"github.com/atlantide-org/atlantide-operator/providers/local"
@@ -49,6 +50,9 @@ type options struct {
 	aws            stack.AWSLimits
 	flux           stack.FluxOptions
 
+	artifactQuota      int64
+	insecureRegistries []string
+
 	orphanRetention time.Duration
 	runRetention    time.Duration
 	fuel            int64
@@ -84,6 +88,8 @@ func parse(args []string, output io.Writer) (*options, error) {
 	f.Func("aws-allowed-endpoints", "comma-separated `URLs` that Stacks may name as their AWS endpoint; these receive tokens and signed requests", commaList(&o.aws.Endpoints))
 	f.Func("flux-artifact-servers", "comma-separated base `URLs` from which the archives of Flux sources may be downloaded, spelled as in status.artifact.url (default "+defaultFluxServers+")", commaList(&o.flux.Servers))
 	f.BoolVar(&o.flux.CrossNamespace, "allow-cross-namespace", false, "let every Stack read the sources of every namespace")
+	f.Func("insecure-registries", "comma-separated `hosts`, with their ports, that an Artifact with spec.oci.insecure may pull from over plain HTTP", commaList(&o.insecureRegistries))
+	f.Int64Var(&o.artifactQuota, "artifact-namespace-bytes", artifact.DefaultQuota, "`bytes` that the artifacts of one namespace may take in the state store")
 	f.StringVar(&o.localDataRoot, "local-data-root", "", "`folder` below which local.File resources of Stacks are written; without it they are refused")
 	f.Int64Var(&o.localQuota.NamespaceBytes, "local-namespace-bytes", local.DefaultNamespaceBytes, "`bytes` that the local files of one namespace may take, those of deleted Stacks included; a file takes whole blocks of 4 KiB, a folder one")
 	f.IntVar(&o.localQuota.NamespaceFiles, "local-namespace-files", local.DefaultNamespaceFiles, "`number` of local files and folders that one namespace may have, those of deleted Stacks included")
@@ -157,6 +163,10 @@ func (o *options) check() error {
 		return fmt.Errorf("--aws-allowed-endpoints must list http or https URLs without user, query or wildcards")
 	case slices.ContainsFunc(o.flux.Servers, invalidEndpoint):
 		return fmt.Errorf("--flux-artifact-servers must list http or https URLs without user, query or wildcards")
+	case strings.ContainsAny(strings.Join(o.insecureRegistries, ""), "/*@"):
+		return fmt.Errorf("--insecure-registries must list HOST or HOST:PORT, without scheme or wildcards")
+	case o.artifactQuota < 1:
+		return fmt.Errorf("--artifact-namespace-bytes must be above 0")
 	case o.runRetention < 0:
 		return fmt.Errorf("--run-retention must not be negative")
 	case o.orphanRetention != 0 && o.orphanRetention < time.Hour:

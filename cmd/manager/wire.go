@@ -21,6 +21,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/version"
+	"github.com/atlantide-org/atlantide-operator/controllers/artifact"
 	"github.com/atlantide-org/atlantide-operator/controllers/stack"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
@@ -73,7 +74,7 @@ func wire(ctx context.Context, config *rest.Config, o *options, installation str
 	if err != nil {
 		return nil, err
 	}
-	stacks, err := addStacks(mgr, config, o, installation, metrics, store)
+	stacks, err := addControllers(mgr, config, o, installation, metrics, store)
 	if err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
@@ -100,16 +101,21 @@ func newManager(config *rest.Config, o *options) (manager.Manager, error) {
 	})
 }
 
-func addStacks(mgr manager.Manager, config *rest.Config, o *options, installation string, metrics *stack.Metrics, store state.OperatorStore) (*stack.Reconciler, error) {
+func addControllers(mgr manager.Manager, config *rest.Config, o *options, installation string, metrics *stack.Metrics, store state.OperatorStore) (*stack.Reconciler, error) {
 	files := local.NewTenants(o.localDataRoot, o.localQuota, local.WithOrphans(store.Unowned))
 	cloud := services.New(services.Options{Version: version.String(), RequestsPerSecond: o.awsRate})
 	registry, err := builtin.NewRegistry(builtin.Options{Local: files, AWS: cloud, CountCall: metrics.CountProviderCall})
 	if err != nil {
 		return nil, err
 	}
+	core := &engine.Engine{Registry: registry, Now: time.Now, NewID: uuid.NewString}
+	workers := controller.Options{
+		MaxConcurrentReconciles: o.concurrent,
+		CacheSyncTimeout:        24 * time.Hour, // outlast an API server outage during start-up
+	}
 	stacks, err := stack.Setup(mgr, stack.Config{
 		Installation: installation,
-		Engine:       &engine.Engine{Registry: registry, Now: time.Now, NewID: uuid.NewString},
+		Engine:       core,
 		State:        store, Metrics: metrics, Fuel: o.fuel, Memory: o.memory, MemoryTotal: o.memoryTotal, Jitter: jitter,
 		Locks: stack.Locks{
 			REST: config, Namespace: o.leaseNamespace, Identity: identity(),
@@ -117,16 +123,17 @@ func addStacks(mgr manager.Manager, config *rest.Config, o *options, installatio
 		},
 		SealingKey: o.sealingKey, AWS: o.aws, Flux: o.flux,
 		Folders: files.Folders(), Retention: o.orphanRetention, RunRetention: o.runRetention,
-		RunSlots: o.runSlots,
-		Controller: controller.Options{
-			MaxConcurrentReconciles: o.concurrent,
-			CacheSyncTimeout:        24 * time.Hour, // outlast an API server outage during start-up
-		},
+		RunSlots:   o.runSlots,
+		Controller: workers,
 	})
 	if err != nil {
 		return nil, err
 	}
-	return stacks, errors.Join(mgr.Add(manager.RunnableFunc(stacks.RunSweeper)), mgr.Add(manager.RunnableFunc(stacks.RunHeartbeat))) // on the leader only
+	_, err = artifact.Setup(mgr, artifact.Config{
+		Shared: stacks.Shared(), Engine: core, Store: store, Quota: o.artifactQuota, InsecureRegistries: o.insecureRegistries,
+		Now: time.Now, Jitter: jitter, Controller: workers,
+	})
+	return stacks, errors.Join(err, mgr.Add(manager.RunnableFunc(stacks.RunSweeper)), mgr.Add(manager.RunnableFunc(stacks.RunHeartbeat))) // on the leader only
 }
 
 // identity returns a unique Lease holder name that starts with the pod or host name.

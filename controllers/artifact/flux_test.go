@@ -1,0 +1,61 @@
+package artifact
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/onsi/gomega"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
+	"github.com/atlantide-org/atlantide-operator/controllers/stack"
+	"github.com/atlantide-org/atlantide-operator/engine/ir"
+	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
+	"github.com/atlantide-org/atlantide-operator/hack/devenv"
+)
+
+func TestBuildAndFetchFromFlux(t *testing.T) {
+	t.Parallel()
+	mux := http.NewServeMux()
+	server := httptest.NewServer(mux)
+	t.Cleanup(server.Close)
+	f := newFixture(t, func(stacks *stack.Config, _ *Config) { stacks.Flux.Servers = []string{server.URL} })
+	f.must(devenv.Cluster(t).InstallFluxCRDs(t.Context()))
+	want := f.compile(copiesAFile, "hello")
+	var archive bytes.Buffer
+	zipped := gzip.NewWriter(&archive)
+	w := tar.NewWriter(zipped)
+	files := map[string]string{"app/infra.py": copiesAFile, "app/motd": "hello", "app/out.atlas": string(want.Data)}
+	f.must(errors.Join(w.AddFS(sourcetree.Texts(files)), w.Close(), zipped.Close()))
+	path := "/externalartifact/" + f.namespace + "/infra/one.tar.gz"
+	mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(archive.Bytes()) })
+	from := &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "ExternalArtifact", "metadata": map[string]any{"name": "infra"}, "spec": map[string]any{},
+	}}
+	f.create(from)
+	f.must(f.client.Status().Patch(t.Context(), from, client.RawPatch(types.MergePatchType, fmt.Appendf(nil,
+		`{"status":{"artifact":{"url":%q,"path":%q,"revision":"one","digest":%q,"lastUpdateTime":"2026-01-01T00:00:00Z"}}}`,
+		server.URL+path, path, ir.SHA256(archive.Bytes())))))
+
+	ref := func(entrypoint string) *v1alpha1.FluxSource {
+		return &v1alpha1.FluxSource{FluxReference: v1alpha1.FluxReference{Kind: from.GetKind(), Name: "infra"}, Path: "app", Entrypoint: entrypoint}
+	}
+	for name, spec := range map[string]v1alpha1.ArtifactSpec{
+		"built":   {Build: &v1alpha1.ArtifactBuild{SourceRef: ref("infra.py")}},
+		"fetched": {Digest: want.Digest(), SourceRef: ref("out.atlas")},
+	} {
+		a := &v1alpha1.Artifact{ObjectMeta: named(name), Spec: spec}
+		f.create(a)
+		f.await(a, v1alpha1.ReasonStored)
+		f.Expect([]string{a.Status.Digest, a.Status.Revision}).To(gomega.Equal([]string{want.Digest(), "one"}), name)
+		f.Expect(a.Status.Size).To(gomega.BeEquivalentTo(len(want.Data)+len(want.Tree)), "only the files that resources read are kept")
+	}
+}
