@@ -39,6 +39,11 @@ demo-aws: deps moto devcluster build ## Show a Stack on an emulated AWS: create,
 	@go build -o $(BIN)/demo ./hack/demo
 	@exec env KUBEBUILDER_ASSETS='$(ASSETS)' KEEP='$(KEEP)' $(BIN)/demo -aws
 
+.PHONY: demo-gitops
+demo-gitops: deps-postgres devcluster flux build ## Show commits going through Flux: plan, approve, promote, roll back.
+	@go build -o $(BIN)/demo ./hack/demo
+	@exec env KUBEBUILDER_ASSETS='$(ASSETS)' KEEP='$(KEEP)' $(BIN)/demo -gitops
+
 .PHONY: test
 test: deps moto devcluster $(BIN)/testcount ## Run every test, the vectors, and fuzz the language for TESTFUZZTIME (10s) a target; the last line counts.
 	@KUBEBUILDER_ASSETS='$(ASSETS)' $(BIN)/testcount -beside 'FUZZPROCS=1 hack/tools/fuzz.sh $(TESTFUZZTIME) $(LANGUAGE)' \

@@ -135,6 +135,9 @@ func (d *demo) startManager(kubeconfig string) error {
 	if d.cloud != nil {
 		args = append(args, "--aws-allowed-endpoints="+d.cloud.URL)
 	}
+	if d.flux != nil {
+		args = append(args, "--flux-artifact-servers="+d.flux.URL)
+	}
 	d.out.command("ATLANTIDE_STATE_DSN=… bin/manager " + shellWords(args))
 	cmd := exec.Command(filepath.Join(d.bin, "manager"), args...)
 	cmd.Env = append(os.Environ(), devenv.EnvStateDSN+"="+d.dsn, "KUBECONFIG="+kubeconfig)

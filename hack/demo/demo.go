@@ -33,6 +33,9 @@ type demo struct {
 	emulator *awstest.Emulator // nil without -aws
 	cloud    *awstest.Proxy
 
+	git  *devenv.GitServer // nil without -gitops
+	flux *devenv.SourceController
+
 	manager     *exec.Cmd
 	managerDone chan struct{} // closed when the manager ended
 	managerLog  string
@@ -51,6 +54,12 @@ func (d *demo) stop() error {
 	if d.emulator != nil {
 		d.cloud.Close()
 		errs = append(errs, d.emulator.Stop())
+	}
+	if d.flux != nil {
+		errs = append(errs, d.flux.Stop())
+	}
+	if d.git != nil {
+		d.git.Close()
 	}
 	if d.cluster != nil {
 		errs = append(errs, d.out.during("stopping the control plane", d.cluster.Stop))

@@ -5,6 +5,7 @@
 //	make demo            show it and clean up
 //	make demo KEEP=1     show it, then leave it up until Ctrl-C
 //	make demo-aws        show a Stack on AWS, which is an emulator here
+//	make demo-gitops     show commits going through Flux to dev and prod
 //
 // It must never know how the operator works inside: it sees what a user sees.
 package main
@@ -21,10 +22,14 @@ import (
 
 func main() {
 	onAWS := flag.Bool("aws", false, "show a Stack on an emulated AWS instead of local files")
+	fromGit := flag.Bool("gitops", false, "show Stacks that follow a Git repository through Flux")
 	flag.Parse()
 	story := localStory
-	if *onAWS {
+	switch {
+	case *onAWS:
 		story = awsStory
+	case *fromGit:
+		story = gitopsStory
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := run(ctx, story, newNarrator(os.Stdout), os.Getenv("KEEP") != "")
