@@ -103,6 +103,13 @@ func TestNewerSchema(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	putBlob := func() error {
+		_, err := running.PutBlob(ctx, "n", state.Blob{Data: []byte("a")}, state.MinBlobCharge)
+		return err
+	}
+	if err := putBlob(); err != nil {
+		t.Fatal(err)
+	}
 	exec(t, running, "insert into schema_migrations (version) values ($1)", supportedVersion+1)
 	before := dump(t, running)
 
@@ -148,6 +155,8 @@ func TestNewerSchema(t *testing.T) {
 		"BeginRun":              func() error { return running.BeginRun(ctx, partition, first, state.RunStart{}) },
 		"AppendRunEvents":       func() error { return running.AppendRunEvents(ctx, partition, first.Epoch, []state.RunEvent{{Seq: 1}}) },
 		"FinishRun":             func() error { return running.FinishRun(ctx, partition, first.Epoch, state.RunEnd{}) },
+		"PutBlob":               putBlob,
+		"CollectBlobs":          func() error { _, err := running.CollectBlobs(ctx, nil, 0); return err },
 		"PruneRuns":             func() error { return running.PruneRuns(ctx, time.Now()) },
 		"RecordSealingKey":      func() error { _, err := running.RecordSealingKey(ctx, "", "00000000"); return err },
 		"Mark":                  func() error { return running.Mark(ctx, partition, 1, "x") },
@@ -163,7 +172,7 @@ func TestNewerSchema(t *testing.T) {
 	}
 
 	reads := []string{"Load", "Serial", "Holds", "Checks", "Marked", "SealingKey", "NeedsSealingKey", "Partition", "PartitionsNamed", "LivePartitions", "Orphans", "OrphansBefore",
-		"Unowned", "LatestRuns", "RunEvents", "PartitionOf", "StackPartitions", "Plans.Current", "Plans", "Close", "Label"}
+		"Unowned", "LatestRuns", "RunEvents", "Blob", "BlobSize", "PartitionOf", "StackPartitions", "Plans.Current", "Plans", "Close", "Label"}
 	for prefix, value := range map[string]any{"": running, "Plans.": running.Plans()} {
 		for m := range reflect.TypeOf(value).Methods() {
 			if name := prefix + m.Name; methods[name] == nil && !slices.Contains(reads, name) {
