@@ -182,3 +182,19 @@ func TestSwappedArtifactIsNoticedUnderTheLock(t *testing.T) {
 	f.wantFiles(s, "Applied", "dev.txt=v2")
 	f.Expect(s.Status.History).To(gomega.HaveLen(1), "the plan of v1 never started")
 }
+
+func TestHoldAtLastAppliedWithoutHistory(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	_, _, s := f.sample("v1")
+	v1, v2 := f.release("v1"), f.release("v2")
+	s.Spec.History = &v1alpha1.StackHistory{Limit: new(int32(0))}
+	f.create(s)
+	f.approve(s)
+	f.await(s, "Applied")
+	f.promote(s, v2)
+	f.await(s, "ApprovalRequired")
+	f.Expect(s.Status.History).To(gomega.BeEmpty())
+	f.hold(s, v1.Status.Digest, "")
+	f.wantFiles(s, "Held", "prod.txt=v1")
+}

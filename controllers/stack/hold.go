@@ -49,12 +49,12 @@ func holdRefusal(why string) error {
 // through the plan and every gate. A refused request leaves an existing hold in place.
 func (r *Reconciler) hold(ctx context.Context, sc *scope, h holdRequest) error {
 	status := &sc.stack.Status
-	digest := ranArtifact(status, h.ArtifactDigest)
+	digest := pastRevision(status, h.ArtifactDigest)
 	switch {
 	case sc.stack.Spec.Source.ArtifactRef == nil:
 		return holdRefusal("bytes are kept only for a Stack with spec.source.artifactRef, so revert the source instead")
 	case digest == "" || status.Artifact == nil:
-		return holdRefusal("name the artifactDigest or cause.revision of a run in status.history")
+		return holdRefusal("name status.lastApplied.revision, or the cause.revision of a run in status.history")
 	case h.Until != nil && !r.Now().Before(h.Until.Time):
 		return holdRefusal("give an until that is in the future")
 	}
@@ -76,12 +76,16 @@ func (r *Reconciler) hold(ctx context.Context, sc *scope, h holdRequest) error {
 	return nil
 }
 
-// ranArtifact returns the revision of the latest run that either of its digests names, or "".
-func ranArtifact(status *v1alpha1.StackStatus, digest string) string {
+// pastRevision returns the revision of the latest run that either of its digests names, or "".
+func pastRevision(status *v1alpha1.StackStatus, digest string) string {
 	for i := range status.History {
 		if past := &status.History[i]; past.Cause.Revision == digest || past.ArtifactDigest == digest {
 			return past.Cause.Revision
 		}
+	}
+	// Retries of a failing artifact push the last good run out of the history.
+	if last := status.LastApplied; last != nil && (last.Revision == digest || last.IRDigest == digest) {
+		return last.Revision
 	}
 	return ""
 }
