@@ -24,7 +24,7 @@ const (
 // build compiles spec.build to the bytes that "atlantide build" gives for the same files.
 func (r *Reconciler) build(ctx context.Context, a *v1alpha1.Artifact, reserve source.Reserve) (*candidate, error) {
 	spec := a.Spec.Build
-	tree, files, err := r.load(ctx, a.Namespace, v1alpha1.StackSource{Inline: spec.Inline, ConfigMapRef: spec.ConfigMapRef, SourceRef: spec.SourceRef}, reserve)
+	tree, files, err := r.load(ctx, a, v1alpha1.StackSource{Inline: spec.Inline, ConfigMapRef: spec.ConfigMapRef, SourceRef: spec.SourceRef}, reserve)
 	if err != nil {
 		return nil, err
 	}

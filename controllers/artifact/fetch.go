@@ -148,7 +148,7 @@ func (r *Reconciler) readData(ctx context.Context, a *v1alpha1.Artifact) ([]byte
 }
 
 func (r *Reconciler) readSource(ctx context.Context, a *v1alpha1.Artifact, reserve source.Reserve) (*candidate, error) {
-	tree, files, err := r.load(ctx, a.Namespace, v1alpha1.StackSource{SourceRef: a.Spec.SourceRef}, reserve)
+	tree, files, err := r.load(ctx, a, v1alpha1.StackSource{SourceRef: a.Spec.SourceRef}, reserve)
 	if err != nil {
 		return nil, err
 	}
@@ -156,14 +156,18 @@ func (r *Reconciler) readSource(ctx context.Context, a *v1alpha1.Artifact, reser
 }
 
 // load reads a source under the same rules and limits as a Stack's.
-func (r *Reconciler) load(ctx context.Context, namespace string, declared v1alpha1.StackSource, reserve source.Reserve) (*source.Tree, *source.Files, error) {
-	from, err := r.Sources.Of(namespace, declared)
+func (r *Reconciler) load(ctx context.Context, a *v1alpha1.Artifact, declared v1alpha1.StackSource, reserve source.Reserve) (*source.Tree, *source.Files, error) {
+	from, err := r.Sources.Of(a.Namespace, declared)
 	if err != nil {
 		return nil, nil, err
 	}
 	tree, err := from.Resolve(ctx, r.live)
 	if err != nil {
 		return nil, nil, err
+	}
+	// Without a digest to compare with, the Artifact would keep the earlier content for ever.
+	if tree.Stale != nil && expectedDigest(a) == "" {
+		return nil, nil, tree.Stale
 	}
 	files, err := tree.Load(ctx, reserve)
 	return tree, files, err

@@ -116,12 +116,15 @@ func (r *Reconciler) acquire(ctx context.Context, a *v1alpha1.Artifact) (*v1alph
 	if err != nil {
 		return nil, err
 	}
-	// A build is repeated only if the store has lost its bytes, and must then give the same ones.
-	if want, got := cmp.Or(a.Spec.Digest, a.Status.Digest), ir.SHA256(c.data); want != "" && got != want {
+	if want, got := expectedDigest(a), ir.SHA256(c.data); want != "" && got != want {
 		return nil, userErrorf("%w: the source yields %s, not %s; restore the source, or create another Artifact", oci.ErrDigestMismatch, got, want)
 	}
 	return r.store(ctx, a.Namespace, c, reserve)
 }
+
+// expectedDigest is "" only before the first build. A build is repeated only if the store has lost its
+// bytes, and must then give the same ones.
+func expectedDigest(a *v1alpha1.Artifact) string { return cmp.Or(a.Spec.Digest, a.Status.Digest) }
 
 // store checks a candidate's format, hash, pins and files, and stores it with the files that it reads.
 func (r *Reconciler) store(ctx context.Context, namespace string, c *candidate, reserve source.Reserve) (*v1alpha1.ArtifactContents, error) {

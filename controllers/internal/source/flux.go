@@ -69,21 +69,22 @@ func (s fluxSource) Version(ctx context.Context, _ client.Reader) (string, error
 	if err != nil {
 		return "", s.unreadable(err)
 	}
-	artifact, err := s.published(ctx, reader)
+	published, err := s.published(ctx, reader)
 	if errors.Is(err, ErrMissing) {
 		return "missing", nil
 	}
-	return artifact.version(), err
+	return published.artifact.version(), err
 }
 
 func (s fluxSource) Resolve(ctx context.Context, live client.Reader) (*Tree, error) {
-	artifact, err := s.published(ctx, live)
+	published, err := s.published(ctx, live)
 	if err != nil {
 		return nil, err
 	}
+	artifact := published.artifact
 	sum := digest(map[string]string{s.root: artifact.Digest}, s.entrypoint)
 	return &Tree{
-		Entrypoint: s.entrypoint, Digest: sum, Version: artifact.version(),
+		Entrypoint: s.entrypoint, Digest: sum, Version: artifact.version(), Stale: published.stale,
 		Revision: clip.To(safetext.Name(cmp.Or(artifact.Revision, sum)), maxRevisionBytes),
 		Load:     func(ctx context.Context, reserve Reserve) (*Files, error) { return s.load(ctx, artifact, reserve) },
 	}, nil
@@ -101,30 +102,43 @@ func (a fluxArtifact) version() string {
 	return digest(map[string]string{"url": a.URL, "revision": a.Revision, "digest": a.Digest}, "")
 }
 
+// publication is what a Flux source serves.
+type publication struct {
+	artifact fluxArtifact
+	stale    error // see Tree.Stale
+}
+
 // published returns the object's artifact. It stays in use while the object is not Ready, so an
 // outage of a Git server does not affect Stacks.
-func (s fluxSource) published(ctx context.Context, reader client.Reader) (fluxArtifact, error) {
+func (s fluxSource) published(ctx context.Context, reader client.Reader) (publication, error) {
 	object := emptyObject(s.object.Kind)
 	if err := reader.Get(ctx, s.object.Key, object); err != nil {
-		return fluxArtifact{}, s.unreadable(err)
+		return publication{}, s.unreadable(err)
 	}
 	var parsed struct {
 		Status struct {
-			Artifact   *fluxArtifact      `json:"artifact"`
-			Conditions []metav1.Condition `json:"conditions"`
+			ObservedGeneration int64              `json:"observedGeneration"` // an ExternalArtifact has none
+			Artifact           *fluxArtifact      `json:"artifact"`
+			Conditions         []metav1.Condition `json:"conditions"`
 		} `json:"status"`
 	}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &parsed); err != nil {
-		return fluxArtifact{}, s.unreadable(err)
+		return publication{}, s.unreadable(err)
 	}
-	if parsed.Status.Artifact != nil {
-		return *parsed.Status.Artifact, nil
-	}
+	status := &parsed.Status
 	why := "check that its controller is running"
-	if ready := meta.FindStatusCondition(parsed.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
+	if ready := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady); ready != nil {
 		why = "it reports: " + safetext.Line(ready.Message)
 	}
-	return fluxArtifact{}, transient("the artifact of %s %w yet; %s", s, ErrMissing, why)
+	if status.Artifact == nil {
+		return publication{}, transient("the artifact of %s %w yet; %s", s, ErrMissing, why)
+	}
+	p := publication{artifact: *status.Artifact}
+	behind := status.ObservedGeneration > 0 && status.ObservedGeneration < object.GetGeneration()
+	if behind || meta.IsStatusConditionFalse(status.Conditions, v1alpha1.ConditionReady) {
+		p.stale = transient("the revision that %s declares %w, because Flux has not fetched it; %s", s, ErrUnavailable, why)
+	}
+	return p, nil
 }
 
 func (s fluxSource) unreadable(err error) error {

@@ -98,6 +98,9 @@ type Tree struct {
 	// Version is Source.Version as of this tree. It is set by sources whose version can return to
 	// an earlier value, for which a version read from a lagging cache would hide a change.
 	Version string
+	// Stale is a transient error if the source still serves earlier content because it has not
+	// fetched what it declares. It matters to a caller that reads the source only once.
+	Stale error
 	// Load reads the files, with the same errors as Source.Resolve, and those of reserve.
 	Load func(ctx context.Context, reserve Reserve) (*Files, error)
 }
