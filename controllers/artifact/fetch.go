@@ -73,20 +73,20 @@ func (r *Reconciler) pull(ctx context.Context, a *v1alpha1.Artifact, keys *oci.K
 	if err != nil {
 		return nil, stepError{v1alpha1.ReasonInputInvalid, err}
 	}
-	if err := reserve(maxFileBytes + maxTreeBytes); err != nil {
+	if err := reserve(maxFileBytes + treearchive.DefaultCompressedBytes); err != nil {
 		return nil, err
 	}
-	pulled, err := repository.Pull(ctx, oci.PullOptions{Digest: a.Spec.Digest, Keys: keys, MaxDataBytes: maxFileBytes, MaxTreeBytes: maxTreeBytes})
+	pulled, err := repository.Pull(ctx, oci.PullOptions{Digest: a.Spec.Digest, Keys: keys, MaxDataBytes: maxFileBytes})
 	if err != nil {
 		return nil, err
 	}
 	if len(pulled.Tree) == 0 {
 		return &candidate{data: pulled.Data}, nil
 	}
-	if err := reserve(int64(len(pulled.Data)+len(pulled.Tree)) + maxTreeBytes); err != nil {
+	if err := reserve(int64(len(pulled.Data)+len(pulled.Tree)) + treearchive.DefaultTreeBytes); err != nil {
 		return nil, err
 	}
-	tree, err := treearchive.Read(ctx, bytes.NewReader(pulled.Tree), treearchive.Options{Limits: treearchive.Limits{TreeBytes: maxTreeBytes}})
+	tree, err := treearchive.Read(ctx, bytes.NewReader(pulled.Tree), treearchive.Options{})
 	if err != nil {
 		return nil, stepError{v1alpha1.ReasonArtifactInvalid, err}
 	}

@@ -30,11 +30,8 @@ type Reconciler struct {
 	status      *statuswriter.Writer[*v1alpha1.Artifact, v1alpha1.ArtifactStatus]
 }
 
-// Size limits of an artifact, in bytes.
-const (
-	maxFileBytes = 32 << 20
-	maxTreeBytes = 64 << 20
-)
+// maxFileBytes limits the .atlas file. Its tree has the default limits of treearchive.
+const maxFileBytes = 32 << 20
 
 // candidate is an artifact that was fetched or built, and is not verified yet.
 type candidate struct {

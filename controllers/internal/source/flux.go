@@ -153,7 +153,7 @@ func (s fluxSource) unreadable(err error) error {
 
 func (s fluxSource) load(ctx context.Context, artifact fluxArtifact, reserve Reserve) (*Files, error) {
 	// The size is not known before unpacking, so the limit is reserved until then.
-	if err := reserve(maxTreeBytes); err != nil {
+	if err := reserve(treearchive.DefaultTreeBytes); err != nil {
 		return nil, err
 	}
 	tree, err := s.fetch(ctx, artifact)

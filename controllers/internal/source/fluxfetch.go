@@ -25,7 +25,6 @@ import (
 
 const (
 	maxArchiveBytes = treearchive.DefaultCompressedBytes
-	maxTreeBytes    = 64 << 20
 	// fetchTimeout covers all attempts. A download occupies a worker, so longer outages are left
 	// to the backoff of the reconcile.
 	fetchTimeout = 30 * time.Second
@@ -96,7 +95,7 @@ func (s fluxSource) download(ctx context.Context, artifact fluxArtifact) (*treea
 	}
 	sum := newHash()
 	body := &io.LimitedReader{R: io.TeeReader(response.Body, sum), N: maxArchiveBytes + 1}
-	tree, unpackErr := treearchive.Read(ctx, body, treearchive.Options{Root: s.root, Limits: treearchive.Limits{TreeBytes: maxTreeBytes}})
+	tree, unpackErr := treearchive.Read(ctx, body, treearchive.Options{Root: s.root})
 	if unpackErr != nil && model.ClassOf(unpackErr) == model.ClassTransient {
 		return nil, unpackErr
 	}

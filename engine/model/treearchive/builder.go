@@ -15,12 +15,15 @@ import (
 type Limits struct {
 	CompressedBytes int64 // of the archive; DefaultCompressedBytes
 	UnpackedBytes   int64 // of the tar stream, including what lies outside the root; 512 MiB
-	TreeBytes       int64 // of the memory that the tree holds (Tree.Size); 64 MiB
+	TreeBytes       int64 // of the memory that the tree holds (Tree.Size); DefaultTreeBytes
 	Entries         int   // of the archive, including what lies outside the root; 100,000
 }
 
-// DefaultCompressedBytes is the default of Limits.CompressedBytes.
-const DefaultCompressedBytes = 64 << 20
+// Defaults of Limits.
+const (
+	DefaultCompressedBytes = 64 << 20
+	DefaultTreeBytes       = 64 << 20
+)
 
 const (
 	maxPathBytes = 1024
@@ -33,7 +36,7 @@ func (l Limits) orDefault() Limits {
 	return Limits{
 		CompressedBytes: cmp.Or(l.CompressedBytes, DefaultCompressedBytes),
 		UnpackedBytes:   cmp.Or(l.UnpackedBytes, 512<<20),
-		TreeBytes:       cmp.Or(l.TreeBytes, 64<<20),
+		TreeBytes:       cmp.Or(l.TreeBytes, DefaultTreeBytes),
 		Entries:         cmp.Or(l.Entries, 100_000),
 	}
 }
