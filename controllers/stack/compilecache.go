@@ -14,11 +14,11 @@ import (
 
 // compiled is the result of compiling a configuration: a compilation or a deterministic error.
 type compiled struct {
-	revision    string // of the source
-	key         compileKey
-	compilation *ir.Compilation
-	err         error
-	filesSize   int64 // bytes of the source files that the compilation keeps in memory
+	sourceDigest string
+	key          compileKey
+	compilation  *ir.Compilation
+	err          error
+	filesSize    int64 // bytes of the source files that the compilation keeps in memory
 }
 
 // compileKey identifies all inputs of an evaluation.
@@ -26,9 +26,9 @@ type compileKey [sha256.Size]byte
 
 // newCompileKey hashes the inputs and limits of an evaluation. Length prefixes make the encoding
 // unambiguous.
-func newCompileKey(uid types.UID, revision string, inputs []byte, envs []string, tags map[string]string, limits ...int64) compileKey {
+func newCompileKey(uid types.UID, sourceDigest string, inputs []byte, envs []string, tags map[string]string, limits ...int64) compileKey {
 	var bytes []byte
-	for _, part := range []string{string(uid), revision, string(inputs), fmt.Sprintf("%q %q", envs, tags)} { // fmt sorts the keys
+	for _, part := range []string{string(uid), sourceDigest, string(inputs), fmt.Sprintf("%q %q", envs, tags)} { // fmt sorts the keys
 		bytes = append(binary.BigEndian.AppendUint64(bytes, uint64(len(part))), part...)
 	}
 	for _, limit := range limits {

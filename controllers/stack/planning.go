@@ -89,7 +89,7 @@ const maxNodes = 25_000
 // compile compiles a source, or returns the cached result. Errors in the configuration are
 // deterministic, so they are cached too.
 func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) (*ir.Compilation, error) {
-	if sc.config.compiled != nil && sc.config.compiled.revision == from.Digest {
+	if sc.config.compiled != nil && sc.config.compiled.sourceDigest == from.Digest {
 		return sc.config.compiled.compilation, sc.config.compiled.err
 	}
 	inputs, err := source.Inputs(sc.stack.Spec.Inputs)
@@ -114,7 +114,7 @@ func (r *Reconciler) compile(ctx context.Context, sc *scope, from *source.Tree) 
 		if err != nil && (ctx.Err() != nil || model.ClassOf(err) == model.ClassTransient) {
 			return nil, err // not caused by the configuration, so not cached
 		}
-		c = &compiled{revision: from.Digest, key: of, compilation: compilation, err: err}
+		c = &compiled{sourceDigest: from.Digest, key: of, compilation: compilation, err: err}
 		if err == nil {
 			c.filesSize = files.HeapSize
 		}
