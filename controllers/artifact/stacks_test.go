@@ -148,6 +148,18 @@ Where the changes come from:
 	f.wantFiles(s, "Applied", "dev.txt=v3", "prod.txt=v2")
 }
 
+func TestResourcesOfNoEnvironmentAreNamed(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	a, _, prod := f.sample("v1")
+	a.Spec.Build.Inline.Files["infra.py"] += `
+    with Stack("logs-" + env.name, region=env.region):
+        File("log", path=env.name + ".log")
+`
+	f.create(a, prod)
+	f.Expect(f.approve(prod)["plan.txt"]).To(gomega.ContainSubstring("deploys logs-dev:local.File:log, logs-prod:local.File:log;"))
+}
+
 // pausedEngine starts no run until resume is closed.
 type pausedEngine struct {
 	stack.Engine
