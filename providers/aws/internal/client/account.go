@@ -77,6 +77,9 @@ func (p *Pool) SignIn(ctx context.Context, login Login) (*Account, error) {
 	return a, nil
 }
 
+// Endpoint returns the custom endpoint, or "" for AWS itself.
+func (a *Account) Endpoint() string { return aws.ToString(a.config.BaseEndpoint) }
+
 func (a *Account) sts() *sts.Client {
 	return sts.NewFromConfig(a.Config("sts", a.Region, &model.Request{}))
 }
@@ -88,7 +91,7 @@ var globalServices = []string{"iam"}
 // prefix of its IAM actions, as "s3". The errors of that client wrap a *model.Fault, the error of
 // r.Guard or that of the context.
 func (a *Account) Config(service, region string, r *model.Request) aws.Config {
-	key := limitKey{endpoint: aws.ToString(a.config.BaseEndpoint), account: a.ID, region: region, service: service}
+	key := limitKey{endpoint: a.Endpoint(), account: a.ID, region: region, service: service}
 	if slices.Contains(globalServices, service) {
 		key.region = ""
 	}

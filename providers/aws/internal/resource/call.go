@@ -106,5 +106,7 @@ func (c *Call) name() string {
 }
 
 // address is equal for two calls about the same object. It leaves out the region, because some
-// names are global.
-func (c *Call) address() string { return fmt.Sprint(c.Caller.ID, " ", c.name()) }
+// names are global. It has the endpoint, because a custom one can claim any account.
+func (c *Call) address() string {
+	return fmt.Sprint(c.Caller.Endpoint(), " ", c.Caller.ID, " ", c.name())
+}
