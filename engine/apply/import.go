@@ -208,8 +208,10 @@ func (x *importing) adopt(r ImportRequest) (*ImportedNode, error) {
 		return node, nil //nolint:nilerr // reported in the node's status; the import continues
 	}
 	live, found, err := x.look(row, inputs, node)
+	var claim otherClaim
 	if found {
-		node.Warning, err = x.checkOwner(row, inputs, live)
+		claim, err = x.checkOwner(row, inputs, live)
+		node.Warning = claim.text
 	}
 	switch {
 	case err != nil:
@@ -225,7 +227,7 @@ func (x *importing) adopt(r ImportRequest) (*ImportedNode, error) {
 		node.Detail = "it is not as the config says; change the config, or allow drift and let the next apply update it"
 		return node, nil
 	}
-	return node, x.take(node, row, declared, live)
+	return node, x.take(node, row, declared, live, claim)
 }
 
 // inputs returns the resolved, coerced and validated inputs that an apply would send for n.
@@ -311,13 +313,13 @@ func (x *importing) look(row *state.Row, inputs map[string]any, node *ImportedNo
 }
 
 // checkOwner refuses an object that another node manages: either of the two could delete it.
-func (x *importing) checkOwner(row *state.Row, inputs map[string]any, live model.Observed) (warning string, err error) {
+func (x *importing) checkOwner(row *state.Row, inputs map[string]any, live model.Observed) (otherClaim, error) {
 	claim, err := x.owners.takeMarks(x.ctx, row, inputs, live)
 	if claim.certain {
-		return "", model.Errorf(model.AtlantideError, model.ClassUser,
+		return otherClaim{}, model.Errorf(model.AtlantideError, model.ClassUser,
 			"%s; orphan it there first or, within one state, rename that node with an alias", claim.text)
 	}
-	return claim.text, err
+	return claim, err
 }
 
 func (x *importing) source() fs.FS { return x.Compilation.Source }
@@ -357,7 +359,7 @@ func derivedUnseen(schema *model.ResourceType, output string, inputs map[string]
 
 // take records a resource. One with drift gets an empty hash, so that the next plan
 // updates it (RF-14).
-func (x *importing) take(node *ImportedNode, row *state.Row, n *ir.Node, live model.Observed) error {
+func (x *importing) take(node *ImportedNode, row *state.Row, n *ir.Node, live model.Observed, claim otherClaim) error {
 	for _, key := range node.Recorded {
 		row.Outputs[key] = live[key]
 	}
@@ -370,6 +372,10 @@ func (x *importing) take(node *ImportedNode, row *state.Row, n *ir.Node, live mo
 	}
 	node.Status = WouldImport
 	if x.Record != nil {
+		if err := x.owners.supersede(x.ctx, claim); err != nil {
+			node.Status, node.Detail, node.Warning, node.Recorded = Blocked, err.Error(), "", []string{}
+			return nil //nolint:nilerr // reported in the node's status; the import continues
+		}
 		if err := x.write(row, n); err != nil {
 			return err
 		}

@@ -10,9 +10,10 @@ import (
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
 
-// Stacks reads the other partitions of a store, to find out who owns an object.
+// Stacks gives access to the other partitions of a store, to find out who owns an object.
 type Stacks interface {
 	state.StackLister
+	state.Superseder
 	Load(ctx context.Context, partition string) (*state.Snapshot, error)
 }
 
@@ -39,6 +40,7 @@ type markedOwner struct {
 type otherClaim struct {
 	text    string
 	certain bool
+	orphan  string // the partition that an import must supersede
 }
 
 // takeMarks removes the ownership marks from what was read for a row, and returns who else claims
@@ -59,7 +61,8 @@ func (o *ownership) takeMarks(ctx context.Context, row *state.Row, inputs map[st
 	case owner.unknown:
 		return otherClaim{text: fmt.Sprintf("it is marked as owned by %+.256q, which cannot be asked from here; make sure that this owner no longer manages it", mark)}, nil
 	case owner.orphan != "":
-		return otherClaim{text: fmt.Sprintf("it was left by %s, and a new Stack of that name could change or destroy it; purge partition %s once all of it is imported",
+		return otherClaim{orphan: owner.orphan, text: fmt.Sprintf(
+			"it was left by %s; after an import, a new Stack of that name starts empty; purge partition %s once all of it is imported",
 			owner.name, owner.orphan)}, nil
 	case owner.snapshot == nil:
 		return otherClaim{}, nil
@@ -118,9 +121,23 @@ func (o *ownership) lookUp(ctx context.Context, mark string) (markedOwner, error
 	}
 	p := &found[0]
 	name := "Stack " + p.Namespace + "/" + p.Name
+	if p.Ended == state.EndedSuperseded {
+		return markedOwner{name: name}, nil
+	}
 	if p.Ended != "" {
 		return markedOwner{name: name, orphan: p.ID}, nil
 	}
 	snapshot, err := o.stacks.Load(ctx, p.ID)
 	return markedOwner{name: name, snapshot: snapshot}, err
+}
+
+// supersede keeps a new Stack from adopting the orphan behind a claim, and with it the object.
+func (o *ownership) supersede(ctx context.Context, claim otherClaim) error {
+	if claim.orphan == "" {
+		return nil
+	}
+	if ended, err := o.stacks.Supersede(ctx, claim.orphan); err != nil || ended {
+		return err
+	}
+	return model.Errorf(model.StateError, model.ClassUser, "a new Stack has just adopted it with partition %s; orphan it there first", claim.orphan)
 }

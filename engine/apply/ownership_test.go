@@ -39,6 +39,38 @@ func (neighbours) Load(context.Context, string) (*state.Snapshot, error) {
 	return s, nil
 }
 
+// Supersede finds that the partition "adopted" has come back to life since it was listed.
+func (n neighbours) Supersede(_ context.Context, id string) (bool, error) {
+	if id == "adopted" {
+		return false, nil
+	}
+	n[slices.IndexFunc(n, func(p state.Partition) bool { return p.ID == id })].Ended = state.EndedSuperseded
+	return true, nil
+}
+
+func TestImportSupersedesTheOrphan(t *testing.T) {
+	for _, c := range []struct {
+		reason, partition, status string
+		want                      state.EndReason
+	}{
+		{"a new Stack must not get the object back", "orphan", apply.Imported, state.EndedSuperseded},
+		{"a dry run changes nothing", "orphan", apply.WouldImport, state.EndedOrphaned},
+		{"a new Stack was faster", "adopted", apply.Blocked, state.EndedOrphaned},
+	} {
+		b, stacks := newBench(t), neighbours{{ID: c.partition, Installation: "here", Namespace: "team", Ended: state.EndedOrphaned}}
+		b.mustApply(nil) // takes the lock
+		report, err := b.importAs(node("s:test.Bucket:a", map[string]any{"key": "theirs", "value": ""}), "", func(m *apply.Import) {
+			m.Provider, m.Stacks = serving(tagged{owner: "here/team/" + c.partition}), stacks
+			if c.status == apply.WouldImport {
+				m.Record = nil
+			}
+		})
+		if err != nil || report.Nodes[0].Status != c.status || stacks[0].Ended != c.want || len(b.snapshot().Rows) != report.Imported {
+			t.Errorf("%s: %+v, %v; the partition is %s", c.reason, report, err, stacks[0].Ended)
+		}
+	}
+}
+
 func TestOwnershipMarks(t *testing.T) {
 	stacks := neighbours{
 		{ID: "live", Installation: "here", Namespace: "team", Name: "web"},

@@ -14,6 +14,7 @@ type Backend interface {
 	Locks
 	Identities
 	StackLister
+	Superseder
 	io.Closer
 	// Label names the store without its credentials (RF-28).
 	Label() string
@@ -31,6 +32,7 @@ type OperatorStore interface { //nolint:interfacebloat // the whole contract
 	Partitions
 	Owners
 	StackLister
+	Superseder
 	Runs
 	Blobs
 	SealingKeys
@@ -53,6 +55,13 @@ type StackLister interface {
 	// sorted by namespace and name. selector is "namespace/name", an id, or "" for all. It writes nothing and does not
 	// set OwnerUID or EndedAt.
 	StackPartitions(ctx context.Context, selector string, limit int) ([]Partition, error)
+}
+
+// Superseder lets an import take resources away from an orphaned partition.
+type Superseder interface {
+	// Supersede changes an orphaned or vanished partition of any installation to EndedSuperseded, atomically with
+	// respect to Bind. Other ended partitions stay as they are. It returns false if the partition is live or unknown.
+	Supersede(ctx context.Context, partition string) (bool, error)
 }
 
 // Epochs fence the writers of a partition whose lock is kept outside the store.

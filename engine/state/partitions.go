@@ -62,6 +62,8 @@ const (
 	EndedDestroyed EndReason = "destroyed"
 	// EndedVanished means that the owner disappeared without releasing the partition.
 	EndedVanished EndReason = "vanished"
+	// EndedSuperseded means that another state has imported resources of this orphan, so it cannot be adopted.
+	EndedSuperseded EndReason = "superseded"
 	// EndedPurging means that a purge has begun, so the content may be incomplete.
 	EndedPurging EndReason = "purging"
 	// EndedPurged means that the content was deleted, on request or because of its age.
@@ -87,7 +89,7 @@ func (p *Partition) ResourceOwner() model.Owner {
 
 // Orphaned reports whether the partition has no owner but still has its content.
 func (p *Partition) Orphaned() bool {
-	return p.Ended == EndedOrphaned || p.Ended == EndedVanished || p.Ended == EndedPurging
+	return p.Ended == EndedOrphaned || p.Ended == EndedVanished || p.Ended == EndedSuperseded || p.Ended == EndedPurging
 }
 
 // Purged counts the records that a purge deleted.

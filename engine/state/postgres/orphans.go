@@ -85,13 +85,13 @@ func (s *Store) LivePartitions(ctx context.Context, after string, limit int) ([]
 
 // Orphans implements state.PartitionReader.
 func (s *Store) Orphans(ctx context.Context, namespace string, limit int) ([]state.Partition, error) {
-	return s.partitions(ctx, "read the orphans of a namespace", `and p.namespace = $2 and p.ended_by in ('orphaned', 'vanished', 'purging')
+	return s.partitions(ctx, "read the orphans of a namespace", `and p.namespace = $2 and p.ended_by in ('orphaned', 'vanished', 'superseded', 'purging')
 		order by p.deleted_at desc, p.id limit $3`, namespace, limit)
 }
 
 // OrphansBefore implements state.PartitionReader.
 func (s *Store) OrphansBefore(ctx context.Context, before time.Time, limit int) ([]state.Partition, error) {
-	return s.partitions(ctx, "read old orphans", `and p.ended_by in ('orphaned', 'vanished', 'purging') and p.deleted_at < $2
+	return s.partitions(ctx, "read old orphans", `and p.ended_by in ('orphaned', 'vanished', 'superseded', 'purging') and p.deleted_at < $2
 		order by p.deleted_at, p.id limit $3`, before, limit)
 }
 
@@ -99,7 +99,7 @@ func (s *Store) OrphansBefore(ctx context.Context, before time.Time, limit int) 
 func (s *Store) StackPartitions(ctx context.Context, selector string, limit int) (found []state.Partition, err error) {
 	err = s.readOrLegacy(ctx, "look for the Stacks of an operator", retryOnce(func(ctx context.Context) error {
 		rows, err := s.pool.Query(asQuery(ctx), `select id::text, installation, namespace, name, ended_by, serial, `+countResources+`
-			from partitions p where name <> '' and ended_by in ('', 'orphaned', 'vanished') and $1 in ('', namespace || '/' || name, id::text)
+			from partitions p where name <> '' and ended_by in ('', 'orphaned', 'vanished', 'superseded') and $1 in ('', namespace || '/' || name, id::text)
 			order by ended_by <> '', namespace, name, created_at limit $2`, selector, limit)
 		if err != nil {
 			return err
@@ -125,6 +125,24 @@ func (s *Store) Unowned(ctx context.Context, namespace string, ids []string) (un
 		return err
 	})
 	return unowned, err
+}
+
+// Supersede implements state.Superseder. The row lock serializes it with an adoption.
+func (s *Store) Supersede(ctx context.Context, partition string) (ended bool, err error) {
+	id, err := parsePartition(partition)
+	if err != nil {
+		return false, err
+	}
+	err = s.do(ctx, "supersede partition "+partition, func(ctx context.Context) error {
+		tag, err := s.pool.Exec(asWrite(ctx), `update partitions
+			set ended_by = case when ended_by in ('orphaned', 'vanished') then 'superseded' else ended_by end
+			where id = $1 and deleted_at is not null and not exists (select from schema_migrations where version > $2)`, id, supportedVersion)
+		if ended = tag.RowsAffected() == 1; err != nil || ended {
+			return err
+		}
+		return s.writable(ctx)
+	})
+	return ended, err
 }
 
 // BeginPurge implements state.Partitions.

@@ -85,6 +85,9 @@ func (s *Store) StackPartitions(context.Context, string, int) ([]state.Partition
 	return nil, nil
 }
 
+// Supersede implements state.Superseder. A file has no orphans.
+func (s *Store) Supersede(context.Context, string) (bool, error) { return false, nil }
+
 // Close closes the database.
 func (s *Store) Close() error {
 	s.mu.Lock()

@@ -45,6 +45,7 @@ func operatorTests() map[string]func(testing.TB, NewDatabase) {
 		"BindRaces":                  testBindRaces,
 		"Readoption":                 testReadoption,
 		"AdoptionRacesAPurge":        testAdoptionRacesAPurge,
+		"Supersede":                  testSupersede,
 		"Heartbeat":                  testHeartbeat,
 		"StackPartitions":            testStackPartitions,
 		"Blobs":                      testBlobs,

@@ -131,6 +131,37 @@ func testReadoption(t testing.TB, fresh NewDatabase) {
 	}
 }
 
+func testSupersede(t testing.TB, fresh NewDatabase) {
+	open, owner := fresh(t), newOwner()
+	s, importer := open(installation), open("other")
+	id, serial := FilledPartition(t, s, owner.Namespace, owner.Name, 1)
+	supersede := func(what string, want bool) {
+		if got, err := importer.Supersede(t.Context(), id); got != want || err != nil {
+			t.Fatalf("%s: %t, %v", what, got, err)
+		}
+	}
+	supersede("a live partition", false)
+	EndPartition(t, s, id, serial, state.EndedOrphaned)
+	supersede("an orphan", true)
+	supersede("the same again", true)
+	if p := bind(t, s, owner, id); p.ID == id || p.Resources > 0 {
+		t.Errorf("a new Stack of that name got %+v", p)
+	}
+	if found, err := s.Orphans(t.Context(), owner.Namespace, 2); err != nil || len(found) != 1 || !found[0].Orphaned() {
+		t.Errorf("orphans: %+v, %v", found, err)
+	}
+	if found, err := s.StackPartitions(t.Context(), id, 1); err != nil || len(found) != 1 || found[0].Resources != 1 {
+		t.Errorf("by its id: %+v, %v", found, err)
+	}
+	if _, err := s.PurgePartition(t.Context(), id, owner.Namespace); err != nil {
+		t.Fatal(err)
+	}
+	supersede("a purged partition", true)
+	if p, err := s.Partition(t.Context(), id); err != nil || p.Ended != state.EndedPurged {
+		t.Errorf("after the purge: %+v, %v", p, err)
+	}
+}
+
 func testAdoptionRacesAPurge(t testing.TB, fresh NewDatabase) {
 	s := fresh(t)(installation)
 	for i := range 20 {
