@@ -19,6 +19,9 @@ func (e *Engine) BackupState(ctx context.Context, at Place, keep BackupFunc) err
 		return err
 	}
 	if at.Locker == nil {
+		if before, err = withStackOwner(ctx, at, before); err != nil {
+			return err
+		}
 		return keep(ctx, before)
 	}
 	return e.underLock(ctx, at, func(_ *heldLock, current *state.Snapshot) error {
@@ -27,6 +30,36 @@ func (e *Engine) BackupState(ctx context.Context, at Place, keep BackupFunc) err
 		}
 		return keep(ctx, current)
 	})
+}
+
+// withStackOwner notes a Stack as the former owner of its cloud objects. Its snapshot can only be
+// restored into a state with another owner, which could otherwise not change them.
+func withStackOwner(ctx context.Context, at Place, s *state.Snapshot) (*state.Snapshot, error) {
+	if at.Stacks == nil {
+		return s, nil
+	}
+	found, err := at.Stacks.StackPartitions(ctx, at.Partition, 1)
+	if err != nil || len(found) == 0 {
+		return s, err
+	}
+	note := func(row *state.Row) *state.Row {
+		if row.Account == "" || row.Unconfirmed() {
+			return row
+		}
+		noted := *row
+		noted.Outputs = map[string]any{model.FormerOwnerOutput: found[0].ResourceOwner().String()}
+		maps.Copy(noted.Outputs, row.Outputs) // an imported object still has the mark noted then
+		return &noted
+	}
+	out := *s
+	out.Rows, out.Pending = maps.Clone(s.Rows), maps.Clone(s.Pending)
+	for id, row := range s.Rows {
+		out.Rows[id] = note(row)
+	}
+	for id, entry := range s.Pending {
+		out.Pending[id] = &state.PendingDestroy{NodeID: id, Row: note(entry.Row), Mode: entry.Mode}
+	}
+	return &out, nil
 }
 
 // StateRestore is the preview of a restore.

@@ -198,6 +198,7 @@ func (t *task) updateWith(ctx context.Context, c *plan.Change, inputs map[string
 	if err != nil {
 		return t.recordFailedUpdate(ctx, err, c.Prior, merged)
 	}
+	delete(merged, model.FormerOwnerOutput)
 	row.Outputs, row.Attempt = merged, c.Prior.Attempt
 	return t.done(row, nil, &t.ledger.report.Updated, undo{kind: undoUpdated, prior: c.Prior, node: c.Desired})
 }

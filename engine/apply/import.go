@@ -313,7 +313,11 @@ func (x *importing) look(row *state.Row, inputs map[string]any, node *ImportedNo
 }
 
 // checkOwner refuses an object that another node manages: either of the two could delete it.
+// It notes a former owner on the row, so that the provider accepts that mark.
 func (x *importing) checkOwner(row *state.Row, inputs map[string]any, live model.Observed) (otherClaim, error) {
+	if mark, _ := live[model.ObservedOwner].(string); mark != "" && mark != x.Owner.String() {
+		row.Outputs[model.FormerOwnerOutput] = mark
+	}
 	claim, err := x.owners.takeMarks(x.ctx, row, inputs, live)
 	if claim.certain {
 		return otherClaim{}, model.Errorf(model.AtlantideError, model.ClassUser,

@@ -50,6 +50,7 @@ func (o *ownership) takeMarks(ctx context.Context, row *state.Row, inputs map[st
 	node, _ := live[model.ObservedNode].(string)
 	delete(live, model.ObservedOwner)
 	delete(live, model.ObservedNode)
+	delete(live, model.ObservedForeign)
 	ours := mark == o.self.String()
 	if mark == "" || ours && node == row.ID {
 		return otherClaim{}, nil

@@ -2,6 +2,7 @@ package apply
 
 import (
 	"context"
+	"fmt"
 	"io/fs"
 	"slices"
 	"strings"
@@ -158,6 +159,11 @@ func (r *Refresh) node(ctx context.Context, s *state.Snapshot, row *state.Row, s
 	}
 	found := &NodeDrift{NodeID: row.ID, Kind: Missing, Changed: map[string]FieldDrift{}, Observed: []string{}, Unobserved: []string{}}
 	changed := map[string]any{}
+	foreign, _ := live[model.ObservedForeign].(bool)
+	if foreign {
+		exists = false
+		found.Warning = r.Secrets.scrub(fmt.Sprintf("the object of that name belongs to %+.256q", live[model.ObservedOwner]))
+	}
 	if exists {
 		claim, err := r.owners.takeMarks(ctx, row, inputs, live)
 		if err != nil {
@@ -168,6 +174,9 @@ func (r *Refresh) node(ctx context.Context, s *state.Snapshot, row *state.Row, s
 	}
 	if r.Record == nil {
 		return found, nil
+	}
+	if foreign && r.Prune { // also the row of an interrupted delete, which batch would keep
+		return found, r.Record.commit(ctx, actionRefresh, seal, state.Batch{DeleteRows: []string{row.ID}})
 	}
 	return found, r.Record.commit(ctx, actionRefresh, seal, r.batch(seal, row, outputs, exists, changed))
 }

@@ -114,4 +114,10 @@ type Observed map[string]any
 const (
 	ObservedOwner = "$owner" // an Owner as its String method writes it
 	ObservedNode  = "$node"  // a node id
+	// ObservedForeign is true if the marks show that the object is not the one that Prior records.
+	ObservedForeign = "$foreign"
 )
+
+// FormerOwnerOutput is the key of Prior.Outputs that holds the ObservedOwner which an object had
+// when this state took it over. The first update rewrites the marks and removes the key.
+const FormerOwnerOutput = "$former_owner"

@@ -1,12 +1,16 @@
 package acceptance
 
 import (
+	"context"
 	"net/http"
 	"strings"
 	"testing"
 
+	"github.com/atlantide-org/atlantide-operator/engine"
+	"github.com/atlantide-org/atlantide-operator/engine/apply"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
+	"github.com/atlantide-org/atlantide-operator/engine/state"
 	"github.com/atlantide-org/atlantide-operator/providers/aws/awstest"
 )
 
@@ -86,6 +90,58 @@ func TestAnImportedObjectCanBeDestroyedAtOnce(t *testing.T) {
 	})
 }
 
+// interruptDelete leaves the rows as a kill during their delete does.
+func (o object) interruptDelete() {
+	left := state.NewSnapshot()
+	for _, row := range o.state().Rows {
+		row = row.Clone()
+		row.Status, row.WasConfirmed, row.Attempt, row.InputHash = state.StatusCreating, true, "", ""
+		left.AddRecorded(row)
+	}
+	o.restart(left)
+}
+
+func TestARecordedNameThatAnotherOwnerTookIsLeftAlone(t *testing.T) {
+	// The policy of a SecureBucket has no tags, so it is not protected.
+	allTagged := func(r resource) bool { return tagged(r) && r.name != "SecureBucket" }
+	forEachResource(t, allTagged, func(t *testing.T, r resource) {
+		o := newObject(t, r)
+		o.apply(o.config(r.first))
+		o.byHand(r.remove...)
+		o.ofAnotherStack().apply(o.config(r.first))
+		refused := func(_ *engine.Result, err error) {
+			t.Helper()
+			if err == nil || !strings.Contains(err.Error(), "now belongs to") {
+				t.Fatalf("want a refusal that names the owner, got %v", err)
+			}
+		}
+		o.expectUntouched(func() {
+			refused(o.tryApply(o.config(r.second), plan.OnFailureRollback))
+			o.interruptDelete()
+			refused(o.engine.Destroy(t.Context(), engine.DestroyRequest{Place: o.place, Owner: o.owner, Access: o.access}))
+			if drift := o.refresh(); len(drift) != 1 || drift[0].Warning == "" || len(o.state().Rows) == 0 {
+				t.Errorf("want a warning and the row kept, got %+v", drift)
+			}
+			_, err := o.engine.Refresh(t.Context(), engine.RefreshRequest{
+				Place: o.place, Owner: o.owner, Access: o.access, Snapshot: o.state(), Write: true, Prune: true,
+			})
+			o.must(err)
+			o.expectEmptyState()
+		})
+	})
+}
+
+func TestTheDeleteOfAnImportedObjectCanBeRepeated(t *testing.T) {
+	forEachResource(t, tagged, func(t *testing.T, r resource) {
+		o := newObject(t, r)
+		o.ofAnotherStack().apply(o.config(r.first))
+		o.importAll(o.config(r.first), false)
+		o.interruptDelete()
+		o.destroy()
+		o.expectGone()
+	})
+}
+
 func TestImportOfAHandMadeObject(t *testing.T) {
 	forEachResource(t, all, func(t *testing.T, r resource) {
 		o := newObject(t, r)
@@ -93,5 +149,32 @@ func TestImportOfAHandMadeObject(t *testing.T) {
 		o.expectUntouched(func() { o.importAll(o.config(r.first), true) })
 		o.apply(o.config(r.first))
 		o.expect(r.first)
+	})
+}
+
+// oneStack is the database of an operator with a single Stack.
+type oneStack struct {
+	apply.Stacks
+	owner model.Owner
+}
+
+func (s oneStack) StackPartitions(context.Context, string, int) ([]state.Partition, error) {
+	return []state.Partition{{ID: s.owner.Partition, Installation: s.owner.Installation, Namespace: s.owner.Namespace}}, nil
+}
+
+func TestTheBackupOfAStackWorksInAnotherState(t *testing.T) {
+	forEachResource(t, tagged, func(t *testing.T, r resource) {
+		former := newObject(t, r)
+		former.apply(former.config(r.first))
+		o, from := former.ofAnotherStack(), former.place
+		from.Locker, from.Stacks = nil, oneStack{owner: former.owner}
+		o.must(o.engine.BackupState(t.Context(), from, func(_ context.Context, s *state.Snapshot) error { o.restart(s); return nil }))
+		o.apply(o.config(r.second))
+		o.expect(r.second)
+		for _, row := range o.state().Rows {
+			if mark := row.Outputs[model.FormerOwnerOutput]; mark != nil {
+				t.Errorf("the mark %s is still accepted after an update", mark)
+			}
+		}
 	})
 }

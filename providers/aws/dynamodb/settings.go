@@ -11,7 +11,7 @@ import (
 )
 
 // converge brings the settings and tags of an active table in line with the inputs.
-func (t *table) converge(ctx context.Context, live *types.TableDescription) error {
+func (t *table) converge(ctx context.Context, live *types.TableDescription, tags resource.Tags) error {
 	if mode := t.Text("billing_mode"); mode != billingMode(live) { // AWS rations switches by the day
 		if _, err := t.api.UpdateTable(ctx, &dynamodb.UpdateTableInput{TableName: t.name, BillingMode: types.BillingMode(mode)}); err != nil {
 			return err
@@ -28,10 +28,6 @@ func (t *table) converge(ctx context.Context, live *types.TableDescription) erro
 		return err
 	}
 	if err := t.setBackups(ctx); err != nil {
-		return err
-	}
-	tags, err := t.liveTags(ctx)
-	if err != nil {
 		return err
 	}
 	return t.SyncTags(tags, func(keys []string) error {

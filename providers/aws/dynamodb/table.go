@@ -109,14 +109,25 @@ func (t *table) Update(ctx context.Context) (model.Outputs, error) {
 	if err != nil {
 		return nil, err
 	}
+	tags, err := t.liveTags(ctx)
+	if err := cmp.Or(err, t.CheckWritable(tags)); err != nil {
+		return nil, err
+	}
 	if err := t.checkKeys(live); err != nil {
 		return nil, err
 	}
-	return model.Outputs{"arn": t.arn}, t.converge(ctx, live)
+	return model.Outputs{"arn": t.arn}, t.converge(ctx, live, tags)
 }
 
 // Delete returns when the table is gone, so that a replacement can take its name (D10).
 func (t *table) Delete(ctx context.Context) error {
+	if _, err := t.awaitSettled(ctx); err != nil {
+		return err
+	}
+	tags, err := t.liveTags(ctx)
+	if err := cmp.Or(err, t.CheckWritable(tags)); err != nil {
+		return err
+	}
 	if _, err := t.api.DeleteTable(ctx, &dynamodb.DeleteTableInput{TableName: t.name}); err != nil {
 		return err
 	}

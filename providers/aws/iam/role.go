@@ -4,6 +4,7 @@
 package iam
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -68,7 +69,7 @@ func (r *role) Read(ctx context.Context) (model.Observed, error) {
 
 func (r *role) Update(ctx context.Context) (model.Outputs, error) {
 	live, tags, err := r.get(ctx)
-	if err != nil {
+	if err := cmp.Or(err, r.CheckWritable(tags)); err != nil {
 		return nil, err
 	}
 	outputs := model.Outputs{"arn": aws.ToString(live.Arn)}
@@ -89,7 +90,11 @@ func (r *role) Update(ctx context.Context) (model.Outputs, error) {
 }
 
 func (r *role) Delete(ctx context.Context) error {
-	_, err := r.api.DeleteRole(ctx, &iam.DeleteRoleInput{RoleName: r.name})
+	_, tags, err := r.get(ctx)
+	if err := cmp.Or(err, r.CheckWritable(tags)); err != nil {
+		return err
+	}
+	_, err = r.api.DeleteRole(ctx, &iam.DeleteRoleInput{RoleName: r.name})
 	if resource.HasCode(err, "DeleteConflict") {
 		model.FaultOf(err).Kind = model.FaultConflict // the retries have ruled out propagation
 		return resource.Advise(err, "remove what is still attached to role '%s'%s", *r.name, r.attachments(ctx))

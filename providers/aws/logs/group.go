@@ -4,6 +4,7 @@
 package logs
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -67,7 +68,7 @@ func (g *group) Read(ctx context.Context) (model.Observed, error) {
 
 func (g *group) Update(ctx context.Context) (model.Outputs, error) {
 	_, tags, err := g.get(ctx)
-	if err != nil {
+	if err := cmp.Or(err, g.CheckWritable(tags)); err != nil {
 		return nil, err
 	}
 	if err := g.putRetention(ctx); err != nil {
@@ -83,7 +84,11 @@ func (g *group) Update(ctx context.Context) (model.Outputs, error) {
 }
 
 func (g *group) Delete(ctx context.Context) error {
-	_, err := g.api.DeleteLogGroup(ctx, &logs.DeleteLogGroupInput{LogGroupName: &g.name})
+	_, tags, err := g.get(ctx)
+	if err := cmp.Or(err, g.CheckWritable(tags)); err != nil {
+		return err
+	}
+	_, err = g.api.DeleteLogGroup(ctx, &logs.DeleteLogGroupInput{LogGroupName: &g.name})
 	return err
 }
 

@@ -1,6 +1,7 @@
 package s3
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -75,20 +76,24 @@ func (b bucket) Update(ctx context.Context) (model.Outputs, error) {
 		return nil, err
 	}
 	tags, err := b.liveTags(ctx)
-	if err != nil {
+	if err := cmp.Or(err, b.CheckWritable(tags)); err != nil {
 		return nil, err
 	}
 	return b.outputs(), b.configure(ctx, tags)
 }
 
 func (b bucket) Delete(ctx context.Context) error {
+	tags, err := b.liveTags(ctx)
+	if err := cmp.Or(err, b.CheckWritable(tags)); err != nil {
+		return err
+	}
 	if b.Bool("force_destroy") {
 		if err := b.empty(ctx); err != nil {
 			return err
 		}
 	}
 	b.service.regions.Delete(b.key())
-	_, err := b.api.DeleteBucket(ctx, &s3.DeleteBucketInput{Bucket: b.name, ExpectedBucketOwner: &b.Caller.ID})
+	_, err = b.api.DeleteBucket(ctx, &s3.DeleteBucketInput{Bucket: b.name, ExpectedBucketOwner: &b.Caller.ID})
 	if resource.HasCode(err, "BucketNotEmpty") {
 		return resource.Advise(err, "empty bucket '%s', or apply force_destroy=True to it first (with --target, if the rest is already destroyed)", *b.name)
 	}

@@ -25,9 +25,9 @@ func TestTableWaits(t *testing.T) {
 	n.wantLive(settings)
 	c.Reset()
 
-	c.script("dynamodb.DescribeTable", 1, tableIs("DELETING"))
+	c.Add(awstest.Rule{On: "dynamodb.DescribeTable", Skip: 1, Times: 1, Do: tableIs("DELETING")})
 	c.must(n.delete())
-	c.wantSent("DeleteTable DescribeTable DescribeTable")
+	c.wantSent("DescribeTable ListTagsOfResource DeleteTable DescribeTable DescribeTable")
 
 	// A create that meets its predecessor on the way out.
 	c.script("dynamodb.CreateTable", 1, awstest.Fail(400, "ResourceInUseException", ""))
@@ -41,7 +41,7 @@ func TestTableSettings(t *testing.T) {
 	c.script("dynamodb.DescribeTable", 1, replacing("PAY_PER_REQUEST", "PROVISIONED"))
 	c.must(n.update(values{"ttl_attribute": "new"}))
 	c.wantText(c.Requests("*.UpdateTimeToLive")[0].Body, `"AttributeName":"old","Enabled":false`)
-	c.wantSent("DescribeTable UpdateTable DescribeTable DescribeTimeToLive UpdateTimeToLive UpdateTimeToLive UpdateContinuousBackups ListTagsOfResource")
+	c.wantSent("DescribeTable ListTagsOfResource UpdateTable DescribeTable DescribeTimeToLive UpdateTimeToLive UpdateTimeToLive UpdateContinuousBackups")
 
 	tooOften := awstest.Fail(400, "ValidationException", "Time to live has been modified multiple times within a fixed interval")
 	c.script("*.UpdateTimeToLive", 1, tooOften)

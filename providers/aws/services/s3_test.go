@@ -135,7 +135,7 @@ func TestForceDestroy(t *testing.T) {
 	c.script("s3.ListObjectVersions", 1, awstest.Respond(200, "<ListVersionsResult>"+strings.Repeat("<Version><Key>k</Key></Version>", 1001)+"</ListVersionsResult>"))
 	c.script("s3.DeleteObjects", 2, awstest.Respond(200, "<DeleteResult/>"))
 	c.must(n.delete())
-	c.wantSent("ListObjectVersions DeleteObjects DeleteObjects ListObjectVersions DeleteObjects ListObjectVersions DeleteBucket")
+	c.wantSent("GetBucketTagging ListObjectVersions DeleteObjects DeleteObjects ListObjectVersions DeleteObjects ListObjectVersions DeleteBucket")
 }
 
 func TestBucketPolicyErrors(t *testing.T) {

@@ -27,16 +27,16 @@ var tagged = []struct {
 }{
 	{"S3Bucket", nil, "HeadBucket CreateBucket PutBucketTagging PutBucketVersioning PutPublicAccessBlock PutBucketEncryption",
 		"HeadBucket GetBucketVersioning GetPublicAccessBlock GetBucketEncryption GetBucketTagging",
-		"GetBucketTagging PutBucketTagging GetBucketVersioning GetPublicAccessBlock GetBucketEncryption", "DeleteBucket"},
+		"GetBucketTagging PutBucketTagging GetBucketVersioning GetPublicAccessBlock GetBucketEncryption", "GetBucketTagging DeleteBucket"},
 	{"SqsQueue", nil, "GetQueueUrl CreateQueue", "GetQueueUrl ListQueueTags GetQueueAttributes",
-		"GetQueueUrl ListQueueTags SetQueueAttributes UntagQueue TagQueue GetQueueAttributes", "GetQueueUrl DeleteQueue"},
+		"GetQueueUrl ListQueueTags SetQueueAttributes UntagQueue TagQueue GetQueueAttributes", "GetQueueUrl ListQueueTags DeleteQueue"},
 	{"SnsTopic", nil, "GetTopicAttributes CreateTopic", "GetTopicAttributes ListTagsForResource",
-		"GetTopicAttributes ListTagsForResource UntagResource TagResource", "DeleteTopic"},
-	{"IamRole", values{"assumed_by": "ec2.amazonaws.com"}, "CreateRole", "GetRole", "GetRole UpdateAssumeRolePolicy UpdateRole UntagRole TagRole", "DeleteRole"},
+		"GetTopicAttributes ListTagsForResource UntagResource TagResource", "GetTopicAttributes ListTagsForResource DeleteTopic"},
+	{"IamRole", values{"assumed_by": "ec2.amazonaws.com"}, "CreateRole", "GetRole", "GetRole UpdateAssumeRolePolicy UpdateRole UntagRole TagRole", "GetRole DeleteRole"},
 	{"DynamoDbTable", values{"hash_key": "id"}, "CreateTable DescribeTable", "DescribeTable ListTagsOfResource DescribeTimeToLive DescribeContinuousBackups",
-		"DescribeTable DescribeTimeToLive UpdateContinuousBackups ListTagsOfResource UntagResource TagResource", "DeleteTable DescribeTable"},
+		"DescribeTable ListTagsOfResource DescribeTimeToLive UpdateContinuousBackups UntagResource TagResource", "DescribeTable ListTagsOfResource DeleteTable DescribeTable"},
 	{"CloudWatchLogGroup", nil, "CreateLogGroup PutRetentionPolicy DescribeLogGroups", "DescribeLogGroups ListTagsForResource",
-		"DescribeLogGroups ListTagsForResource PutRetentionPolicy UntagResource TagResource", "DeleteLogGroup"},
+		"DescribeLogGroups ListTagsForResource PutRetentionPolicy UntagResource TagResource", "DescribeLogGroups ListTagsForResource DeleteLogGroup"},
 }
 
 // providers.md 2.0
@@ -165,4 +165,16 @@ func TestZonesLeaveLocalOnesOut(t *testing.T) {
 	c.script("*", 0, replacing(region+"a", region+"z"))
 	c.node("AwsAvailabilityZones", nil).wantLive(values{"names": []any{region + "b", region + "c", region + "z"}, "zone_ids": []any{"eun1-az2", "eun1-az3", "eun1-az1"}})
 	c.wantText(c.Requests("*")[0].Body, "zone-type")
+}
+
+func TestRenamedNodeKeepsItsObject(t *testing.T) {
+	for _, k := range tagged {
+		c := newCloud(t)
+		n := c.created(k.class, k.inputs)
+		n.Node.ID += "2"
+		c.must(n.update(nil))
+		n.Node.ID += "3"
+		c.must(n.delete())
+		n.wantLive(nil)
+	}
 }

@@ -4,6 +4,7 @@
 package sns
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/aws/aws-sdk-go-v2/service/sns"
@@ -56,7 +57,7 @@ func (t *topic) Read(ctx context.Context) (model.Observed, error) {
 
 func (t *topic) Update(ctx context.Context) (model.Outputs, error) {
 	tags, err := t.liveTags(ctx)
-	if err != nil {
+	if err := cmp.Or(err, t.CheckWritable(tags)); err != nil {
 		return nil, err
 	}
 	return model.Outputs{"arn": t.arn}, t.SyncTags(tags, func(keys []string) error {
@@ -69,7 +70,11 @@ func (t *topic) Update(ctx context.Context) (model.Outputs, error) {
 }
 
 func (t *topic) Delete(ctx context.Context) error {
-	_, err := t.api.DeleteTopic(ctx, &sns.DeleteTopicInput{TopicArn: &t.arn})
+	tags, err := t.liveTags(ctx)
+	if err := cmp.Or(err, t.CheckWritable(tags)); err != nil {
+		return err
+	}
+	_, err = t.api.DeleteTopic(ctx, &sns.DeleteTopicInput{TopicArn: &t.arn})
 	return err
 }
 

@@ -4,6 +4,7 @@
 package sqs
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -89,7 +90,7 @@ func (q *queue) Read(ctx context.Context) (model.Observed, error) {
 
 func (q *queue) Update(ctx context.Context) (model.Outputs, error) {
 	tags, err := q.liveTags(ctx)
-	if err != nil {
+	if err := cmp.Or(err, q.CheckWritable(tags)); err != nil {
 		return nil, err
 	}
 	if _, err := q.api.SetQueueAttributes(ctx, &sqs.SetQueueAttributesInput{QueueUrl: q.url, Attributes: q.attributes()}); err != nil {
@@ -108,10 +109,11 @@ func (q *queue) Update(ctx context.Context) (model.Outputs, error) {
 }
 
 func (q *queue) Delete(ctx context.Context) error {
-	if err := q.locate(ctx); err != nil {
+	tags, err := q.liveTags(ctx)
+	if err := cmp.Or(err, q.CheckWritable(tags)); err != nil {
 		return err
 	}
-	_, err := q.api.DeleteQueue(ctx, &sqs.DeleteQueueInput{QueueUrl: q.url})
+	_, err = q.api.DeleteQueue(ctx, &sqs.DeleteQueueInput{QueueUrl: q.url})
 	return err
 }
 

@@ -35,7 +35,8 @@ type Type struct {
 }
 
 // Object is one object at AWS for the length of one call. Every method reports an object that
-// does not exist by a fault of kind NotFound.
+// does not exist by a fault of kind NotFound. If it has tags, Update and Delete pass them to
+// Call.CheckWritable before they change anything.
 type Object interface {
 	// Create makes the object. Once it exists, outputs are returned even beside an error.
 	Create(ctx context.Context) (model.Outputs, error)
@@ -127,6 +128,10 @@ func (o operations) Read(ctx context.Context, r *model.Request) (model.Observed,
 	observed, err := object.Read(ctx)
 	if Is(err, model.FaultNotFound) {
 		return nil, false, nil
+	}
+	_, tagged := observed["tags"] // the files of a folder have marks too, but keep a former owner's
+	if owner, _ := observed[model.ObservedOwner].(string); tagged && call.Confirmed() && call.isOtherOwner(owner) {
+		observed[model.ObservedForeign] = true
 	}
 	return observed, err == nil, client.Unwrap(err)
 }

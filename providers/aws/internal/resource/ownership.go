@@ -39,10 +39,10 @@ func tagValue(text string) string {
 }
 
 // CheckMark implements Object.CheckOwner for an object with tags. One that was imported and has
-// not been updated since may have no mark.
+// not been updated since may have no mark, or that of its former owner.
 func (c *Call) CheckMark(live Mark) error {
 	switch {
-	case live == c.Mark(), live.Owner == "" && c.Confirmed():
+	case live == c.Mark(), c.Confirmed() && (live.Owner == "" || live.Owner == c.Recorded(model.FormerOwnerOutput)):
 		return nil
 	case live.Owner == "":
 		return c.foreign()
@@ -51,6 +51,22 @@ func (c *Call) CheckMark(live Mark) error {
 			c.name(), safetext.Short(live.Node, provider.MaxTagValue))
 	}
 	return Faultf(model.FaultAlreadyExists, "%s already exists and belongs to %s", c.name(), safetext.Short(live.Owner, provider.MaxTagValue))
+}
+
+// CheckWritable refuses the update or delete of an object that has another owner's mark: the
+// recorded one is gone and its name was taken, or it was imported elsewhere. The node tag is not
+// compared, because a renamed node's object keeps the old one until its next update.
+func (c *Call) CheckWritable(live Tags) error {
+	owner := live.Mark().Owner
+	if !c.isOtherOwner(owner) {
+		return nil
+	}
+	return Faultf(model.FaultConflict, "%s now belongs to %s and was left alone; forget it with `atlantide refresh --write --prune`, "+
+		"or take it over with `atlantide import --force` (for a Stack, both with --stack)", c.name(), safetext.Short(owner, provider.MaxTagValue))
+}
+
+func (c *Call) isOtherOwner(owner string) bool {
+	return owner != "" && owner != c.Mark().Owner && owner != c.Recorded(model.FormerOwnerOutput)
 }
 
 // CheckAttempt implements Object.CheckOwner for an object without tags. It is the node's if the
