@@ -8,6 +8,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/clip"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/retry"
+	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -18,6 +19,7 @@ func forTenant(text string) string {
 		model.AdviceRaiseFuel, "ask the platform team to raise the operator's step budget",
 		model.AdviceRefresh, "check those resources by hand, since the next plan starts from what is recorded",
 		model.AdviceCheckKey, "that is expected if their values were changed; if not, ask the platform team whether a sealing key was removed",
+		engine.AdviceDeployArtifact, "fetch the file with an Artifact that has spec.digest, and name that in the Stack's artifactRef",
 	).Replace(text)
 }
 
