@@ -58,3 +58,18 @@ func TestBuildLimits(t *testing.T) {
 		})
 	}
 }
+
+func TestBuildOfUnknownEnvironment(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	for i, tc := range []struct{ why, config, message string }{
+		{"no Config", "x = 1", `spec.build.environments is set, .* remove spec.build.environments`},
+		{"a typo", "from atlantide.core import Config\nConfig({}, envs={'prod': {'region': 'r'}}).envs()", `spec.build.environments: .*'pro'`},
+	} {
+		a, _, _ := f.sample(strconv.Itoa(i))
+		a.Spec.Build.Inline.Files["infra.py"] = v1alpha1.FileText(tc.config)
+		a.Spec.Build.Environments = append(a.Spec.Build.Environments, "pro")
+		f.create(a)
+		f.Expect(f.await(a, v1alpha1.ReasonCompileFailed)).To(gomega.MatchRegexp(tc.message), tc.why)
+	}
+}
