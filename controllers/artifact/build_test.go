@@ -44,6 +44,7 @@ func TestBuildLimits(t *testing.T) {
 		{"a mistake has its position", "x = y", "CompileFailed", "infra.py: "},
 		{"advice names the Artifact's field", `atlantide.input("size")`, "CompileFailed", "set spec.build.inputs.size"},
 		{"an artifact is not an empty config", string(f.compile(copiesAFile, "hello").Data), "CompileFailed", "not a config; name the config, or fetch"},
+		{"a fix of the source is not noticed at once", "x = y", "CompileFailed", v1alpha1.AnnotationReconcileRequestedAt},
 		{"the fuel of Stacks", "for i in range(100000):\n    x = i", "FuelExhausted", "platform team"},
 		{"the memory of Stacks", `x = "a" * 20000`, "FuelExhausted", "bytes; make a smaller one"},
 		{"the namespace's quota", "", "QuotaExceeded", "delete unused Artifacts"},

@@ -54,6 +54,9 @@ func (r *Reconciler) showStored(a *v1alpha1.Artifact, contents v1alpha1.Artifact
 	r.show(a, condition.Report{Ready: metav1.ConditionTrue, Reason: v1alpha1.ReasonStored, Message: "stored " + contents.Digest, Others: []condition.Condition{verified}})
 }
 
+// stalledHint has its own line, because a message can end in a source excerpt.
+const stalledHint = "\nsources are not watched: to retry now, give the Artifact a new value of the annotation " + v1alpha1.AnnotationReconcileRequestedAt
+
 // showFailure also sets the time of the next attempt. A stalled Artifact is retried too, at the
 // interval: its spec cannot change, and the sources and Secrets that can are not watched.
 func (r *Reconciler) showFailure(a *v1alpha1.Artifact, err error) {
@@ -67,6 +70,9 @@ func (r *Reconciler) showFailure(a *v1alpha1.Artifact, err error) {
 	a.Status.Failure = failure
 
 	report := condition.Report{Ready: metav1.ConditionFalse, Reason: reasonOf(err), Message: r.message(a, err), Others: condition.True(abnormal)}
+	if failed.Stalls() {
+		report.Message = clip.To(report.Message, clip.MaxMessage-len(stalledHint)) + stalledHint
+	}
 	switch report.Reason {
 	case v1alpha1.ReasonDigestMismatch, v1alpha1.ReasonSignatureInvalid, v1alpha1.ReasonArtifactInvalid:
 		report.Others = append(report.Others, condition.Condition{Type: v1alpha1.ConditionVerified, Status: metav1.ConditionFalse})
