@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"io/fs"
 	"net/http"
 	"path"
 	"regexp"
@@ -51,6 +52,9 @@ func (s fluxSource) fetch(ctx context.Context, artifact fluxArtifact) (tree *tre
 	switch {
 	case err == nil:
 		return tree, nil
+	case model.ClassOf(err) == model.ClassUser && errors.Is(err, fs.ErrNotExist):
+		return nil, invalid("%s has no folder '%s' at revision '%s'; push it, or correct path of sourceRef",
+			s, safetext.Name(s.root), clip.To(safetext.Name(artifact.Revision), maxRevisionBytes))
 	case model.ClassOf(err) == model.ClassUser:
 		return nil, invalid("the artifact of %s is not usable: %w", s, err)
 	}

@@ -131,7 +131,7 @@ func TestFluxRefusesArchive(t *testing.T) {
 		{"too large a download", make([]byte, maxArchiveBytes+1), "bytes allowed"},
 		{"a bomb", tarball(t, nil, &tar.Header{Name: "infra/bomb", Size: 1 << 32}), "bytes allowed"},
 		{"a zip slip", tarball(t, withMain(""), &tar.Header{Name: "infra/../../x"}), "leads out"},
-		{"path is missing", tarball(t, fstest.MapFS{"main.py": {}}), "no folder 'infra'"},
+		{"path is missing", tarball(t, fstest.MapFS{"main.py": {}}), "no folder 'infra' at revision"},
 		{"the entrypoint is missing", tarball(t, fstest.MapFS{"infra/other.py": {}}), "no regular file 'infra/main.py'"},
 		{"the entrypoint is a link", tarball(t, fstest.MapFS{"infra/main.py": {Mode: fs.ModeSymlink, Data: []byte("/etc/passwd")}}), "no regular file"},
 		{"the entrypoint is binary", tarball(t, withMain("\xff")), "not valid UTF-8"},
