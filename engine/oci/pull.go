@@ -8,6 +8,7 @@ import (
 	"github.com/opencontainers/go-digest"
 	ocispec "github.com/opencontainers/image-spec/specs-go/v1"
 	"oras.land/oras-go/v2/content"
+	"oras.land/oras-go/v2/errdef"
 
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model/treearchive"
@@ -54,6 +55,9 @@ func (r *Repository) pull(ctx context.Context, options PullOptions) (*Pulled, er
 	if len(data) != 1 || len(trees) > 1 {
 		return nil, userErrorf("the manifest must have one layer of type %s and at most one tree; publish it with 'atlantide push'", MediaTypeArtifact)
 	}
+	if want == d.Digest {
+		return nil, userErrorf("%w: %s is the manifest digest; give the artifact's digest, %s", ErrDigestMismatch, want, data[0].Digest)
+	}
 	if want != "" && data[0].Digest != want {
 		return nil, userErrorf("%w: the artifact there is %s, not %s; correct the digest, or name only the repository", ErrDigestMismatch, data[0].Digest, want)
 	}
@@ -82,7 +86,11 @@ func (r *Repository) resolve(ctx context.Context, want digest.Digest) (ocispec.D
 	case reference != "":
 		return r.remote.Resolve(ctx, reference)
 	case want != "":
-		return r.remote.Resolve(ctx, digestTag(want))
+		d, err := r.remote.Resolve(ctx, digestTag(want))
+		if errors.Is(err, errdef.ErrNotFound) {
+			err = transientErrorf("%w; check the URL and that the digest is the artifact's, not the manifest's, or push the artifact", ErrNotFound)
+		}
+		return d, err
 	}
 	return ocispec.Descriptor{}, userErrorf("the URL names only a repository; add a tag, or give the artifact's digest")
 }

@@ -46,7 +46,7 @@ func NewRepository(url string, options Options) (*Repository, error) {
 	repo, err := remote.NewRepository(reference)
 	if !hasScheme || err != nil || len(url) > maxURLBytes {
 		// The URL is not quoted, because it may hold a password.
-		return nil, userErrorf("the registry URL is not valid; write oci://HOST/NAME in lower case, optionally followed by :TAG or @DIGEST")
+		return nil, userErrorf("the registry URL is not valid; write oci://HOST/NAME in lower case, optionally followed by :TAG or @MANIFEST-DIGEST")
 	}
 	conns := newTransport(options)
 	repo.Client = &auth.Client{

@@ -146,6 +146,13 @@ func TestPullRefuses(t *testing.T) {
 	}
 }
 
+func TestPullExplainsTheTwoDigests(t *testing.T) {
+	f := newFixture(t, ocitest.Options{})
+	mistaken := PullOptions{Digest: f.manifest}
+	wantError(t, "with a tag", f.pull("app:v1", mistaken), model.ClassUser, "give the artifact's digest, "+sample.Digest())
+	wantError(t, "without one", f.pull("app", mistaken), model.ClassTransient, "not the manifest's")
+}
+
 func TestPullUnderFaults(t *testing.T) {
 	f := newFixture(t, ocitest.Options{})
 	for _, c := range []struct {
