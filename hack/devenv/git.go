@@ -30,10 +30,14 @@ func StartGitServer(ctx context.Context, dir string) (*GitServer, error) {
 	if _, err := git(ctx, dir, "init", "--initial-branch=main", "checkout"); err != nil {
 		return nil, err
 	}
+	checkout := filepath.Join(dir, "checkout")
+	if _, err := git(ctx, checkout, "remote", "add", "origin", "../infra.git"); err != nil {
+		return nil, err
+	}
 	server := httptest.NewServer(&cgi.Handler{
 		Path: program, Args: []string{"http-backend"}, Env: []string{"GIT_PROJECT_ROOT=" + dir, "GIT_HTTP_EXPORT_ALL=1"},
 	})
-	return &GitServer{URL: server.URL + "/infra.git", Checkout: filepath.Join(dir, "checkout"), server: server}, nil
+	return &GitServer{URL: server.URL + "/infra.git", Checkout: checkout, server: server}, nil
 }
 
 // Push writes files by path, commits and pushes them, and returns the commit's hash.
@@ -47,7 +51,7 @@ func (g *GitServer) Push(ctx context.Context, message string, files map[string]s
 			return "", err
 		}
 	}
-	for _, args := range [][]string{{"add", "--all"}, {"commit", "--message", message}, {"push", "../infra.git", "main"}} {
+	for _, args := range [][]string{{"add", "--all"}, {"commit", "--message", message}, {"push", "--set-upstream", "origin", "main"}} {
 		if _, err := git(ctx, g.Checkout, args...); err != nil {
 			return "", err
 		}
