@@ -41,6 +41,8 @@ const (
 	maxArtifactValues = 3_000_000
 	// maxArtifactKey is the length of a node id and of an output's key in bytes.
 	maxArtifactKey = 1024
+	// maxArtifactEnvs limits the lists of environments, which reading and planning search once per entry, node and output.
+	maxArtifactEnvs = 1000
 )
 
 // Keys of the file.

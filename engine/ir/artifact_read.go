@@ -291,6 +291,10 @@ func (r *artifactReader) environmentsOf(file map[string]any, a *Artifact) {
 // environments checks that the selected and declared environments are both present or both empty. Older releases
 // recorded only the selected ones, and deploying such a file would delete the resources of the others.
 func (r *artifactReader) environments(a *Artifact) {
+	if n := max(len(a.EnvsSelected), len(a.EnvsDeclared)); n > maxArtifactEnvs {
+		r.fail("the artifact names %d environments, more than the %d that are read; split the config", n, maxArtifactEnvs)
+		return
+	}
 	if len(a.EnvsSelected) > 0 && len(a.EnvsDeclared) == 0 {
 		r.fail("the artifact was built for the environments %+.200q and does not say which the config declares, so that a deploy would delete the others; "+
 			"build it again, with the same --env", strings.Join(a.EnvsSelected, ", "))
@@ -302,6 +306,7 @@ func (r *artifactReader) environments(a *Artifact) {
 		for i, env := range list {
 			if !model.ValidName(env) || i > 0 && list[i-1] >= env {
 				r.fail("the artifact names the environments %+.200q, which are not distinct names in order", strings.Join(list, ", "))
+				return
 			}
 		}
 	}

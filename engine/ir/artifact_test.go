@@ -223,6 +223,7 @@ func TestHostileArtifacts(t *testing.T) {
 		{"environments that are a list", set([]any{}, "environments"), "environments"},
 		{"environments out of order", func(f map[string]any) { f["envs"], f["envs_declared"] = []any{"prod"}, []any{"prod", "dev"} }, "in order"},
 		{"an environment that is no name", func(f map[string]any) { f["envs"], f["envs_declared"] = []any{"a:b"}, []any{"a:b"} }, "in order"},
+		{"too many environments", set(slices.Repeat([]any{"a"}, 1001), "envs_declared"), "1001 environments"},
 		{"nested too deeply", set(nested(1100), "deep", "ir", "nodes", 0, "properties"), "deeper than 1024 levels"},
 	}
 	for _, tc := range cases {
