@@ -1,6 +1,8 @@
 package apply
 
 import (
+	"slices"
+
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
 	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
@@ -86,7 +88,7 @@ func (res *resolver) movedIgnored(c *plan.Change, row *state.Row, inputs map[str
 	if schema == nil || row.Kind == model.KindData {
 		return ""
 	}
-	for _, name := range c.Desired.IgnoreChanges {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(c.Desired.IgnoreChanges))) {
 		if f := schema.Field(name); f == nil || f.Mutability != model.Immutable || !symbolic(c.Prior.Properties[name]) {
 			continue
 		}

@@ -33,7 +33,7 @@ func (t *task) accept(c *plan.Change, inputs map[string]any) error {
 // (DF-28). A refresh may have recorded a value that no config could declare.
 func keptFields(n, declared *ir.Node) []string {
 	var kept []string
-	for _, field := range n.IgnoreChanges {
+	for _, field := range n.IgnoredProperties() {
 		if !ir.Equal(n.Properties[field], declared.Properties[field]) {
 			kept = append(kept, field)
 		}

@@ -69,3 +69,12 @@ func (n *Node) hashedProperties() map[string]any {
 	}
 	return kept
 }
+
+// IgnoredProperties returns the sorted names of the properties that IgnoreChanges lists. That list may repeat a name
+// any number of times, so work on the values must range over this one.
+func (n *Node) IgnoredProperties() []string {
+	if len(n.IgnoreChanges) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(sortedKeys(n.Properties), func(name string) bool { return !slices.Contains(n.IgnoreChanges, name) })
+}

@@ -20,20 +20,19 @@ func withIgnoredFields(n *ir.Node, row *state.Row) *ir.Node {
 		return n
 	}
 	out := n
-	for _, field := range n.IgnoreChanges {
+	for _, field := range n.IgnoredProperties() {
 		have, recorded := row.Properties[field]
-		want, declared := n.Properties[field]
-		if !recorded || !declared || ir.Equal(have, want) {
+		if !recorded || ir.Equal(have, n.Properties[field]) {
 			continue
 		}
 		if out == n {
 			next := *n
-			next.Properties = maps.Clone(n.Properties)
+			next.Properties, next.Dependencies = maps.Clone(n.Properties), slices.Clone(n.Dependencies)
 			out = &next
 		}
 		out.Properties[field] = have
 		for _, ref := range model.References(have) {
-			out.Dependencies = append(slices.Clip(out.Dependencies), ref.NodeID)
+			out.Dependencies = append(out.Dependencies, ref.NodeID)
 		}
 	}
 	if out != n {
@@ -59,7 +58,7 @@ func requireIgnoredRefs(changes []Change, g *graph.Graph, snapshot *state.Snapsh
 		if c.Action != Update || c.Desired == nil {
 			continue
 		}
-		for _, field := range slices.Sorted(slices.Values(c.Desired.IgnoreChanges)) {
+		for _, field := range c.Desired.IgnoredProperties() {
 			for _, ref := range model.References(c.Desired.Properties[field]) {
 				_, declared := g.Index(ref.NodeID)
 				if declared || snapshot.Rows[ref.NodeID] != nil || snapshot.Pending[ref.NodeID] != nil {
@@ -87,11 +86,8 @@ func (p *Plan) ignoredFields(c *Change) []string {
 		return nil
 	}
 	var fields []string
-	for _, field := range slices.Sorted(slices.Values(declared.IgnoreChanges)) {
-		value, ok := declared.Properties[field]
-		if !ok {
-			continue
-		}
+	for _, field := range declared.IgnoredProperties() {
+		value := declared.Properties[field]
 		reads := slices.ContainsFunc(model.References(value), func(r model.Reference) bool {
 			return len(c.ChangedFields) == 0 || p.acts(r.NodeID)
 		})
@@ -99,7 +95,7 @@ func (p *Plan) ignoredFields(c *Change) []string {
 			fields = append(fields, field)
 		}
 	}
-	return slices.Compact(fields)
+	return fields
 }
 
 // acts reports whether the plan has an actionable change for id.
