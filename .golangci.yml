@@ -2,7 +2,7 @@
 version: "2"
 
 run:
-  timeout: 15m
+  timeout: 45m  # a cold run compiles and analyses the AWS SDK
   allow-parallel-runners: true
   go: "1.26"
 

@@ -37,7 +37,7 @@ func TestBuildHappensOnce(t *testing.T) {
 	}
 }
 
-func TestBuildLimits(t *testing.T) {
+func TestBuildLimits(t *testing.T) { //nolint:tparallel // the cases share one operator
 	t.Parallel()
 	f := newFixture(t, func(stacks *stack.Config, artifacts *Config) { stacks.Memory, artifacts.Quota = 16<<10, 1 })
 	for i, tc := range []struct{ why, config, reason, message string }{

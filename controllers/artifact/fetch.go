@@ -135,7 +135,7 @@ func (r *Reconciler) readData(ctx context.Context, a *v1alpha1.Artifact) ([]byte
 		return data, err
 	}
 	var cm corev1.ConfigMap
-	if err := r.live.Get(ctx, client.ObjectKey{Namespace: a.Namespace, Name: ref.Name}, &cm); client.IgnoreNotFound(err) != nil {
+	if err := client.IgnoreNotFound(r.live.Get(ctx, client.ObjectKey{Namespace: a.Namespace, Name: ref.Name}, &cm)); err != nil {
 		return nil, transientErrorf("cannot read ConfigMap '%s': %w", ref.Name, err)
 	}
 	if text, ok := cm.Data[ref.Key]; ok {

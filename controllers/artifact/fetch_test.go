@@ -73,7 +73,7 @@ func (f *fixture) push(name string, a oci.Artifact, signer ocitest.Signer) v1alp
 }
 
 // The first case stores the digest that most others name, which must not let them pass.
-func TestFetch(t *testing.T) {
+func TestFetch(t *testing.T) { //nolint:tparallel // the cases share one operator
 	t.Parallel()
 	f := newFixture(t)
 	good, empty := f.compile(copiesAFile, "hello"), f.compile("", "")

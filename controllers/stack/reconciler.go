@@ -102,7 +102,7 @@ type Reconciler struct {
 }
 
 // Engine is the part of the engine's façade that a reconcile uses.
-type Engine interface {
+type Engine interface { //nolint:interfacebloat // it mirrors the façade, so that tests can wrap it
 	Compile(ctx context.Context, source engine.Source, options engine.CompileOptions) (*ir.Compilation, error)
 	LoadArtifact(data []byte, options engine.ArtifactOptions) (*ir.Compilation, error)
 	Plan(ctx context.Context, request engine.PlanRequest) (*plan.Plan, error)

@@ -3,7 +3,7 @@ package devenv
 import (
 	"context"
 	"fmt"
-	"net/http/cgi" //nolint:gosec // the warning is about Go before 1.6.3
+	"net/http/cgi"
 	"net/http/httptest"
 	"os"
 	"os/exec"

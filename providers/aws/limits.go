@@ -157,7 +157,7 @@ func checkTagCharacters(value any, _ map[string]any) string {
 	return ""
 }
 
-var roleDescription = regexp.MustCompile(`^[\t\n\r -~\xA1-\xFF]*$`)
+var roleDescription = regexp.MustCompile(`^[\t\n\r[:print:]\xA1-\xFF]*$`)
 
 func checkRoleDescription(value any, _ map[string]any) string {
 	if text, _ := value.(string); utf8.RuneCountInString(text) > 1000 || !roleDescription.MatchString(text) {
