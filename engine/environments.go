@@ -29,10 +29,7 @@ func (e *Engine) leftOut(source Source, options CompileOptions, c *ir.Compilatio
 	if len(environments) == 0 {
 		return nil
 	}
-	if options.Fuel == 0 {
-		options.Fuel = lang.DefaultFuel()
-	}
-	options.Fuel = min(options.Fuel, max(1, options.Fuel/int64(len(environments))*leftOutShare))
+	options.Fuel = fuelPerEnvironment(options.Fuel, len(environments))
 	var one sync.Mutex // concurrent plans may share the compilation
 	var known *ir.Declared
 	return func(ctx context.Context) (*ir.Declared, error) {
@@ -67,4 +64,37 @@ func excludedEnvError(name string, err error) error {
 		told.Hint = "mend it, or select it too"
 	}
 	return &told
+}
+
+func fuelPerEnvironment(fuel int64, environments int) int64 {
+	if fuel == 0 {
+		fuel = lang.DefaultFuel()
+	}
+	return min(fuel, max(1, fuel/int64(environments)*leftOutShare))
+}
+
+// CheckSelectable returns an error if selecting one environment from the artifact of c would keep a
+// node that the config does not declare for that environment. c is the result of Compile for source
+// and options. If some node has no environment, it evaluates the config once per environment.
+func (e *Engine) CheckSelectable(ctx context.Context, source Source, options CompileOptions, c *ir.Compilation) error {
+	unassigned := c.Document.Unassigned()
+	if len(c.EnvsSelected) < 2 || len(unassigned) == 0 {
+		return nil
+	}
+	options.Fuel = fuelPerEnvironment(options.Fuel, len(c.EnvsSelected))
+	for _, name := range c.EnvsSelected {
+		options.Envs = []string{name}
+		alone, err := e.evaluate(ctx, source, options)
+		if err != nil {
+			return model.Errorf(model.KindOf(err), model.ClassOf(err), "evaluate '%s' alone, to tell which resources are shared: %w", name, err)
+		}
+		declared := alone.Document.Unassigned()
+		for _, id := range unassigned {
+			if _, found := slices.BinarySearch(declared, id); !found {
+				return model.Errorf(model.ArtifactError, model.ClassUser,
+					"%s is not declared for '%s' but belongs to no environment, so '%s' would deploy it too; %s", id, name, name, ir.AdviceAssignEnvironment)
+			}
+		}
+	}
+	return nil
 }

@@ -223,6 +223,8 @@ func TestSelectEnvironmentsOfAnArtifact(t *testing.T) {
 		{why: "stacks that are", config: strings.Replace(twoNets, `"net-" + e.name`, "e.name", 1)},
 		{why: "an output outside any stack follows its node", config: strings.Replace(twoNets, `with Stack("common"`, "    output(e.name, f.checksum)\n"+`with Stack("common"`, 1)},
 		{why: "the artifact was built without it", config: twoNets, built: []string{"prod"}, refusal: "built with [prod], not with 'dev'"},
+		{why: "a stack in the loop lacks config=", config: strings.Replace(twoNets, "config=e", `region="r"`, 1), refusal: "net-prod:local.File:f is named after 'prod'"},
+		{why: "a shared stack only has an environment in its name", config: strings.Replace(twoNets, `Stack("common"`, `Stack("prod-mirror"`, 1)},
 		{why: "a shared node reads an excluded one", config: twoNets + `    File("g", path="g", content=f.checksum)`, refusal: "depends on net-prod:"},
 	} {
 		t.Run(test.why, func(t *testing.T) {

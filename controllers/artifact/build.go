@@ -67,7 +67,7 @@ func (r *Reconciler) compile(ctx context.Context, a *v1alpha1.Artifact, entrypoi
 		}
 		compilation, err := func() (*ir.Compilation, error) {
 			defer leave()
-			return r.Engine.Compile(ctx, engine.Source{Filename: entrypoint, Text: files.Text}, engine.CompileOptions{
+			return r.compileSelectable(ctx, engine.Source{Filename: entrypoint, Text: files.Text}, engine.CompileOptions{
 				Inputs: inputs, Envs: a.Spec.Build.Environments, Fuel: r.Fuel, Memory: memory, MaxNodes: r.MaxNodes, Source: files.FS,
 			})
 		}()
@@ -75,4 +75,13 @@ func (r *Reconciler) compile(ctx context.Context, a *v1alpha1.Artifact, entrypoi
 			return compilation, err
 		}
 	}
+}
+
+// compileSelectable refuses a config whose artifact would let one environment's Stack deploy another's resources.
+func (r *Reconciler) compileSelectable(ctx context.Context, config engine.Source, options engine.CompileOptions) (*ir.Compilation, error) {
+	c, err := r.Engine.Compile(ctx, config, options)
+	if err != nil {
+		return nil, err
+	}
+	return c, r.Engine.CheckSelectable(ctx, config, options, c)
 }

@@ -153,11 +153,24 @@ func TestResourcesOfNoEnvironmentAreNamed(t *testing.T) {
 	f := newFixture(t)
 	a, _, prod := f.sample("v1")
 	a.Spec.Build.Inline.Files["infra.py"] += `
-    with Stack("logs-" + env.name, region=env.region):
-        File("log", path=env.name + ".log")
+with Stack("logs", region="r"):
+    File("log", path="all.log")
 `
 	f.create(a, prod)
-	f.Expect(f.approve(prod)["plan.txt"]).To(gomega.ContainSubstring("deploys logs-dev:local.File:log, logs-prod:local.File:log;"))
+	f.Expect(f.approve(prod)["plan.txt"]).To(gomega.ContainSubstring("deploys logs:local.File:log;"))
+}
+
+func TestResourcesOfAnotherEnvironmentAreRefused(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	a, _, _ := f.sample("v1")
+	a.Spec.Build.Inline.Files["infra.py"] += `
+    if env.name == "prod":
+        with Stack("audit", region=env.region):
+            File("log", path="audit.log")
+`
+	f.create(a)
+	f.Expect(f.await(a, v1alpha1.ReasonCompileFailed)).To(gomega.MatchRegexp("audit:local.File:log is not declared for 'dev'.*config=env"))
 }
 
 // pausedEngine starts no run until resume is closed.
