@@ -16,6 +16,7 @@ package artifact
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -32,6 +33,7 @@ import (
 
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/fairqueue"
+	"github.com/atlantide-org/atlantide-operator/controllers/internal/notice"
 	"github.com/atlantide-org/atlantide-operator/controllers/internal/statuswriter"
 	"github.com/atlantide-org/atlantide-operator/controllers/stack"
 	"github.com/atlantide-org/atlantide-operator/engine"
@@ -85,8 +87,19 @@ func Setup(mgr ctrl.Manager, c Config) (*Reconciler, error) {
 	return r, ctrl.NewControllerManagedBy(mgr).
 		WithOptions(c.Controller).
 		For(&v1alpha1.Artifact{}, builder.WithPredicates(asked)).
+		Watches(&v1alpha1.Artifact{}, handler.Funcs{DeleteFunc: r.reportDeletion}).
 		Watches(&v1alpha1.Stack{}, handler.EnqueueRequestsFromMapFunc(artifactsOf), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Complete(r)
+}
+
+// reportDeletion emits an Event if Stacks still used a deleted Artifact (operator.md 1.6). Without a
+// finalizer, only the watch sees the object's last status.
+func (r *Reconciler) reportDeletion(_ context.Context, e event.DeleteEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+	a := e.Object.(*v1alpha1.Artifact)
+	if users := a.Status.UsedBy; users != nil && *users > 0 {
+		message := fmt.Sprintf("deleted while %d Stack(s) use it; their resources stay; create it again, or change their artifactRef", *users)
+		notice.Warning("DeletedInUse", "Delete", message).Emit(r.Events, a, nil)
+	}
 }
 
 // newQueue keeps a namespace with a slow registry from taking every worker.

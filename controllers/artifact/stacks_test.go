@@ -223,3 +223,19 @@ func TestHoldAtLastAppliedWithoutHistory(t *testing.T) {
 	f.hold(s, v1.Status.Digest, "")
 	f.wantFiles(s, "Held", "prod.txt=v1")
 }
+
+func TestDeletingAUsedArtifactIsAnEvent(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	_, _, s := f.sample("v1")
+	used, unused := f.release("v1"), f.release("v2")
+	f.create(s)
+	f.wantUsers(used, 1)
+	f.must(f.client.Delete(f.Context(), unused))
+	f.must(f.client.Delete(f.Context(), used))
+	f.Eventually(func() []corev1.Event {
+		var events corev1.EventList
+		f.must(f.client.List(f.Context(), &events, client.InNamespace(f.namespace), client.MatchingFields{"reason": "DeletedInUse"}))
+		return events.Items
+	}).Should(gomega.ConsistOf(gomega.HaveField("InvolvedObject.Name", used.Name)))
+}
