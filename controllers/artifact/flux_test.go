@@ -1,10 +1,6 @@
 package artifact
 
 import (
-	"archive/tar"
-	"bytes"
-	"compress/gzip"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -18,7 +14,6 @@ import (
 	"github.com/atlantide-org/atlantide-operator/api/v1alpha1"
 	"github.com/atlantide-org/atlantide-operator/controllers/stack"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
-	"github.com/atlantide-org/atlantide-operator/engine/model/sourcetree"
 	"github.com/atlantide-org/atlantide-operator/hack/devenv"
 )
 
@@ -30,21 +25,24 @@ func TestBuildAndFetchFromFlux(t *testing.T) {
 	f := newFixture(t, func(stacks *stack.Config, _ *Config) { stacks.Flux.Servers = []string{server.URL} })
 	f.must(devenv.Cluster(t).InstallFluxCRDs(t.Context()))
 	want := f.compile(copiesAFile, "hello")
-	var archive bytes.Buffer
-	zipped := gzip.NewWriter(&archive)
-	w := tar.NewWriter(zipped)
+	repository, err := devenv.StartGitServer(t.Context(), t.TempDir())
+	f.must(err)
+	t.Cleanup(repository.Close)
 	files := map[string]string{"app/infra.py": copiesAFile, "app/motd": "hello", "app/out.atlas": string(want.Data)}
-	f.must(errors.Join(w.AddFS(sourcetree.Texts(files)), w.Close(), zipped.Close()))
+	commit, err := repository.Push(t.Context(), "Add the app", files)
+	f.must(err)
+	archive, err := repository.Archive(t.Context(), t.TempDir())
+	f.must(err)
 	path := "/gitrepository/" + f.namespace + "/infra/one.tar.gz"
-	mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(archive.Bytes()) })
+	mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(archive) })
 	from := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "GitRepository", "metadata": map[string]any{"name": "infra"},
-		"spec": map[string]any{"interval": "1h", "url": "https://example.test/infra.git"},
+		"spec": map[string]any{"interval": "1h", "url": repository.URL},
 	}}
 	f.create(from)
 	f.must(f.client.Status().Patch(t.Context(), from, client.RawPatch(types.MergePatchType, fmt.Appendf(nil,
-		`{"status":{"artifact":{"url":%q,"path":%q,"revision":"one","digest":%q,"lastUpdateTime":"2026-01-01T00:00:00Z"}}}`,
-		server.URL+path, path, ir.SHA256(archive.Bytes())))))
+		`{"status":{"artifact":{"url":%q,"path":%q,"revision":%q,"digest":%q,"lastUpdateTime":"2026-01-01T00:00:00Z"}}}`,
+		server.URL+path, path, commit, ir.SHA256(archive)))))
 
 	ref := func(entrypoint string) *v1alpha1.FluxSource {
 		return &v1alpha1.FluxSource{FluxReference: v1alpha1.FluxReference{Kind: from.GetKind(), Name: "infra"}, Path: "app", Entrypoint: entrypoint}
@@ -57,7 +55,7 @@ func TestBuildAndFetchFromFlux(t *testing.T) {
 		a := &v1alpha1.Artifact{ObjectMeta: named(name), Spec: spec}
 		f.create(a)
 		f.await(a, v1alpha1.ReasonStored)
-		f.Expect([]string{a.Status.Digest, a.Status.Revision}).To(gomega.Equal([]string{want.Digest(), "one"}), name)
+		f.Expect([]string{a.Status.Digest, a.Status.Revision}).To(gomega.Equal([]string{want.Digest(), commit}), name)
 		f.Expect(a.Status.Size).To(gomega.BeEquivalentTo(len(want.Data)+len(want.Tree)), "only the files that resources read are kept")
 	}
 

@@ -59,6 +59,16 @@ func (g *GitServer) Push(ctx context.Context, message string, files map[string]s
 	return git(ctx, g.Checkout, "rev-parse", "HEAD")
 }
 
+// Archive clones the repository over HTTP into the empty folder dir, and returns its files as a tar.gz, as Flux does.
+func (g *GitServer) Archive(ctx context.Context, dir string) ([]byte, error) {
+	for _, args := range [][]string{{"clone", "--depth=1", g.URL, "."}, {"archive", "--output=.git/head.tar.gz", "HEAD"}} {
+		if _, err := git(ctx, dir, args...); err != nil {
+			return nil, err
+		}
+	}
+	return os.ReadFile(filepath.Join(dir, ".git", "head.tar.gz"))
+}
+
 // Close stops the server.
 func (g *GitServer) Close() { g.server.Close() }
 
