@@ -99,7 +99,10 @@ func testFluxApproval(l *fluxLand) {
 	l.publish(repository, "one", files)
 	s := l.settled(l.create(l.stackFrom("GitRepository", require(v1alpha1.ApprovalAlways))), metav1.ConditionFalse, v1alpha1.ReasonApprovalRequired)
 	l.Eventually(o.reconciler.compilations.Size, patience).Should(gomega.BeNumerically("~", 1<<20, 64<<10), "the files below path count as memory")
+	before := o.spent()
 	l.publish(repository, "two", project(variantA()))
+	l.evaluatedAt(s, "two")
+	l.Expect(o.spent().since(before).Writes).To(gomega.BeZero(), "the waiting plan is not recorded again")
 	s = l.appliedAt(l.edit(s, approve(s.Status.Plan.Digest)), "two")
 	l.Expect(s.Status.History[0].Cause.Revision).To(gomega.Equal("two"))
 }

@@ -223,7 +223,7 @@ func (r *Reconciler) record(ctx context.Context, sc *scope, pl *planned) (*state
 	if err != nil {
 		return nil, err
 	}
-	if planstore.Covers(pl.current, record) {
+	if planstore.Covers(pl.current, record) || sc.keepsWaiting(pl, *record) {
 		return pl.current, nil
 	}
 	if approved := resumedApproval(pl.current, record, sc.approval); approved != "" {
@@ -245,6 +245,21 @@ func (r *Reconciler) record(ctx context.Context, sc *scope, pl *planned) (*state
 		return nil, err
 	}
 	return recorded, nil
+}
+
+// keepsWaiting reports whether next is the current record at another revision, and still lacks its
+// approval. Once approved, it is recorded at the revision that its run checks (AP-19).
+func (sc *scope) keepsWaiting(pl *planned, next state.PlanRecord) bool {
+	if pl.current == nil || continues(pl.current) != "" || sc.approval == next.ChangesetDigest || !sc.needsApproval(pl.plan) {
+		return false
+	}
+	next.Head.Revision = pl.current.Head.Revision
+	return planstore.Covers(pl.current, &next)
+}
+
+// needsApproval is false for a run that only updates state rows: its changeset is empty.
+func (sc *scope) needsApproval(p *plan.Plan) bool {
+	return p.HasChanges() && approvalNeeded(requiredApproval(sc.stack), p.Destructive(), false)
 }
 
 // takeOver ends the run of a dead operator by acquiring and releasing its lock, which fences the old

@@ -261,9 +261,7 @@ func (r *Reconciler) steps(ctx context.Context, sc *scope) outcome {
 	if err != nil {
 		return r.withoutPlan(ctx, sc, errorOutcome(err, stagePlan))
 	}
-	// A run that only updates state rows has an empty changeset, so there is nothing to approve.
-	needed := pl.plan.HasChanges() && approvalNeeded(requiredApproval(sc.stack), record.Summary.Destructive, false)
-	v := r.judge(sc, needed, pl.current, record)
+	v := r.judge(sc, sc.needsApproval(pl.plan), pl.current, record)
 	if record.Status != state.PlanPlanned {
 		return r.idle(ctx, sc, pl, record)
 	}
