@@ -81,6 +81,15 @@ func TestBuildTheWalkthrough(t *testing.T) {
 	}
 }
 
+func TestBuildWarnsOfResourcesWithoutTheirEnvironment(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write(t, "infra.py", strings.Replace(twoEnvs, "e.name, config=e", `"logs-" + e.name, region="r"`, 1))
+	stdout, stderr, code := atlantide(t.Context(), "build", "infra.py")
+	if code != exitOK || !strings.Contains(stdout, "logs-prod:local.File:a is not declared for 'dev'") {
+		t.Errorf("exit code %d: %s%s", code, stdout, stderr)
+	}
+}
+
 // TestArtifactsInEveryForm checks the output of build and verify for valid and invalid input.
 func TestArtifactsInEveryForm(t *testing.T) {
 	dir := t.TempDir()

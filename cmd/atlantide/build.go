@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 
 	"github.com/spf13/cobra"
@@ -12,6 +13,7 @@ import (
 	"github.com/atlantide-org/atlantide-operator/cmd/internal/terminal"
 	"github.com/atlantide-org/atlantide-operator/engine"
 	"github.com/atlantide-org/atlantide-operator/engine/ir"
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 )
 
 // defaultArtifact is the default of --output.
@@ -46,6 +48,7 @@ func newBuild(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			result.Warnings = append(result.Warnings, w.selectionWarnings(cmd.Context(), result)...)
 			return printBuilt(a.Console, format.json, result, built)
 		},
 	}
@@ -73,6 +76,14 @@ func (w *workspace) build(e *evaluated, to string) (*report.ArtifactFile, error)
 		return nil, err
 	}
 	return report.NewArtifactFile(to, data, ir.NewArtifact(e.Compilation, pins)), nil
+}
+
+// selectionWarnings warns if the artifact cannot be split by environment. It is still valid as a whole.
+func (w *workspace) selectionWarnings(ctx context.Context, e *evaluated) []model.Diagnostic {
+	if err := w.engine.CheckSelectable(ctx, e.source, e.options, e.Compilation); err != nil {
+		return []model.Diagnostic{{Code: model.ArtifactError, Severity: model.SeverityWarning, Message: err.Error()}}
+	}
+	return nil
 }
 
 // artifactOutput checks the file that --output names, which must not be the command's input.

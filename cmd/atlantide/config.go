@@ -63,6 +63,10 @@ type evaluated struct {
 
 	Config   string             // the file name as it is shown
 	Warnings []model.Diagnostic // from the evaluation, then about the inputs
+
+	// What was compiled; zero for an artifact.
+	source  engine.Source
+	options engine.CompileOptions
 }
 
 // evaluate reads and compiles the given config, or the project's if given is empty. File names in
@@ -81,9 +85,9 @@ func (w *workspace) evaluate(ctx context.Context, o *configFlags, flags *pflag.F
 		return nil, err
 	}
 	start := time.Now()
-	compilation, err := w.engine.Compile(ctx, engine.Source{Filename: config.Name, Text: config.Text}, engine.CompileOptions{
-		Inputs: inputs.Values, DefaultTags: o.defaultTags, Envs: o.envs, Fuel: fuel, Source: w.tree,
-	})
+	source := engine.Source{Filename: config.Name, Text: config.Text}
+	options := engine.CompileOptions{Inputs: inputs.Values, DefaultTags: o.defaultTags, Envs: o.envs, Fuel: fuel, Source: w.tree}
+	compilation, err := w.engine.Compile(ctx, source, options)
 	if err != nil {
 		return nil, hintRepeatedEnv(w.RelativeError(err, config.Name), o.envs)
 	}
@@ -94,7 +98,10 @@ func (w *workspace) evaluate(ctx context.Context, o *configFlags, flags *pflag.F
 		return nil, diagnosticsError(unread)
 	}
 	warnings := w.RelativeDiagnostics(compilation.Diagnostics, config.Name)
-	return &evaluated{Compilation: compilation, Config: config.Name, Warnings: slices.Concat(warnings, unread, inputs.Mistyped(compilation.Inputs, compilation.InputTypes))}, nil
+	return &evaluated{
+		Compilation: compilation, Config: config.Name, source: source, options: options,
+		Warnings: slices.Concat(warnings, unread, inputs.Mistyped(compilation.Inputs, compilation.InputTypes)),
+	}, nil
 }
 
 // hintRepeatedEnv adds a hint to the error of a user who passed --env a comma-separated list.
