@@ -150,6 +150,7 @@ func TestNewerSchema(t *testing.T) {
 		},
 		"EnsureInstallationID":  func() error { _, err := running.EnsureInstallationID(ctx, partition, first, partition); return err },
 		"Bind":                  func() error { _, _, err := running.Bind(ctx, state.Owner{Name: "new", UID: "u"}, ""); return err },
+		"Supersede":             func() error { _, err := running.Supersede(ctx, partition); return err },
 		"BeginPurge":            func() error { _, err := running.BeginPurge(ctx, partition, 1); return err },
 		"Heartbeat":             func() error { return running.Heartbeat(ctx, time.Minute) },
 		"BeginRun":              func() error { return running.BeginRun(ctx, partition, first, state.RunStart{}) },
