@@ -2,6 +2,8 @@ package oci
 
 import (
 	"context"
+	"net/url"
+	"strings"
 
 	"oras.land/oras-go/v2/registry/remote/auth"
 	"oras.land/oras-go/v2/registry/remote/credentials"
@@ -21,8 +23,9 @@ func ParseDockerConfig(config []byte) (Credentials, error) {
 	}
 	return Credentials{lookup: func(ctx context.Context, host string) (auth.Credential, error) {
 		names := []string{host}
-		if host == "registry-1.docker.io" { // logins for Docker Hub are stored under its other names
-			names = append(names, "index.docker.io", "docker.io")
+		// Docker stores the login of its default registry under the URL of an index, or under that index's domain.
+		if index, err := url.Parse(credentials.ServerAddressFromHostname(host)); err == nil && index.Host != "" {
+			names = append(names, index.Host, strings.TrimPrefix(index.Host, "index."))
 		}
 		for _, name := range names {
 			if login, err := store.Get(ctx, name); err != nil || login != auth.EmptyCredential {

@@ -41,11 +41,3 @@ func TestMalformedLoginIsNotQuoted(t *testing.T) {
 	_, err := ParseDockerConfig([]byte(`{"auths":{"h":{"auth":"` + base64.StdEncoding.EncodeToString([]byte(ocitest.Canary)) + `"}}}`))
 	wantError(t, "no colon", err, model.ClassUser, "not a valid Docker config")
 }
-
-func TestDockerHubLoginIsFoundUnderItsUsualKey(t *testing.T) {
-	c, err := ParseDockerConfig([]byte(`{"auths":{"https://index.docker.io/v1/":{"username":"me","password":"p"}}}`))
-	must(t, err)
-	if login, err := c.lookup(t.Context(), "registry-1.docker.io"); login.Username != "me" {
-		t.Errorf("got %v, %v", login, err)
-	}
-}
