@@ -56,9 +56,9 @@ func (c *Change) certainlyDestroys() bool {
 
 // losesUpstream reports whether c repeats an interrupted create that has an immutable reference to a
 // node which is certainly replaced destroy-first. Had that create been confirmed, c would be a
-// replace (DF-31).
+// replace (DF-31). A data source leaves nothing to destroy.
 func (p *Plan) losesUpstream(c *Change) bool {
-	if c.Action != Create || c.Prior == nil || !c.Prior.Unconfirmed() || c.Protected() {
+	if c.Action != Create || c.Prior == nil || !c.Prior.Unconfirmed() || c.Prior.Kind == model.KindData || c.Protected() {
 		return false
 	}
 	for _, field := range immutableFields(schemaOf(p.schemas, c.Prior.Type), slices.Collect(maps.Keys(c.Prior.Properties))) {

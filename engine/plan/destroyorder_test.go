@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/atlantide-org/atlantide-operator/engine/model"
 	"github.com/atlantide-org/atlantide-operator/engine/plan"
 	"github.com/atlantide-org/atlantide-operator/engine/state"
 )
@@ -25,6 +26,13 @@ func TestEarlyDestroys(t *testing.T) {
 		{why: "so does what an interrupted create may have left",
 			rows: func(s *state.Snapshot) { s.Rows[netID].Status = state.StatusCreating },
 			edit: func(c *config) { c.nodes[vpcID].Properties["cidr_block"] = "10.9.0.0/16" }, want: []string{netID}},
+		{why: "an interrupted lookup has left nothing",
+			rows: func(s *state.Snapshot) {
+				s.Rows[netID].Status, s.Rows[netID].Kind = state.StatusCreating, model.KindData
+			},
+			edit: func(c *config) {
+				c.nodes[vpcID].Properties["cidr_block"], c.nodes[netID].Kind = "10.9.0.0/16", model.KindData
+			}},
 		{why: "unless its reference can be updated",
 			rows: func(s *state.Snapshot) { s.Rows[otherID].Status = state.StatusCreating },
 			edit: func(c *config) { c.nodes[fileID].Properties["path"] = "moved.txt" }},
